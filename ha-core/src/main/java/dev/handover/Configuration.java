@@ -6,7 +6,7 @@ import java.util.UUID;
 /**
  * What the members of a group must agree on: which replica leads, and which replicas must hold an entry before it is
  * committed. It is stored in the configuration store and changed only by compare-and-set. Every change raises the epoch
- * by one.
+ * by one. Later releases may add components.
  *
  * @param lineage id of the group's history; changed only by an operator's forced recovery
  * @param epoch fencing token, which starts at 1 and grows by one with every change
@@ -20,6 +20,7 @@ import java.util.UUID;
  *     before it commits as leader; 0 if leases are not used
  * @param removed nodes that an operator has removed from the group (R22). Their replicas cannot enter {@code inSync},
  *     whatever their logs hold, until the node is admitted again. Sorted, at most {@link #MAX_REMOVED}
+ * @param spare number of in-sync replicas that a commit does not wait for: 0 or 1, see {@link #commitQuorum()}
  */
 public record Configuration(
         UUID lineage,
@@ -31,7 +32,8 @@ public record Configuration(
         UUID nonce,
         String reason,
         long leaseNanos,
-        List<NodeId> removed) {
+        List<NodeId> removed,
+        int spare) {
     /** Maximum number of removed nodes that are remembered. */
     public static final int MAX_REMOVED = 64;
 
@@ -55,6 +57,9 @@ public record Configuration(
         if (leaseNanos < 0) {
             throw new IllegalArgumentException("lease of " + leaseNanos + " ns is below 0");
         }
+        if (spare != 0 && spare != 1) {
+            throw new IllegalArgumentException("spare " + spare + " is neither 0 nor 1");
+        }
         if (!inSync.contains(leader)) {
             throw new IllegalArgumentException("leader " + leader + " is not in the in-sync set " + inSync);
         }
@@ -67,6 +72,21 @@ public record Configuration(
                         "in-sync set " + inSync + " names " + member.node() + ", which was removed from the group");
             }
         }
+    }
+
+    /** Creates a configuration whose commits wait for all in-sync replicas. */
+    public Configuration(
+            UUID lineage,
+            long epoch,
+            ReplicaId leader,
+            List<ReplicaId> inSync,
+            int minInSync,
+            int featureLevel,
+            UUID nonce,
+            String reason,
+            long leaseNanos,
+            List<NodeId> removed) {
+        this(lineage, epoch, leader, inSync, minInSync, featureLevel, nonce, reason, leaseNanos, removed, 0);
     }
 
     /** Creates a configuration without leases and without removed nodes. */
@@ -85,7 +105,7 @@ public record Configuration(
     /** Returns this configuration with these removed nodes. */
     public Configuration withRemoved(List<NodeId> nodes) {
         return new Configuration(
-                lineage, epoch, leader, inSync, minInSync, featureLevel, nonce, reason, leaseNanos, nodes);
+                lineage, epoch, leader, inSync, minInSync, featureLevel, nonce, reason, leaseNanos, nodes, spare);
     }
 
     /** Beginning of the reason of each configuration that an operator's forced recovery created (R13). */
@@ -126,7 +146,34 @@ public record Configuration(
     /** Returns this configuration with another lease duration. */
     public Configuration withLeaseNanos(long nanos) {
         return new Configuration(
-                lineage, epoch, leader, inSync, minInSync, featureLevel, nonce, reason, nanos, removed);
+                lineage, epoch, leader, inSync, minInSync, featureLevel, nonce, reason, nanos, removed, spare);
+    }
+
+    /** Returns this configuration with another number of in-sync replicas that a commit does not wait for. */
+    public Configuration withSpare(int replicas) {
+        return new Configuration(
+                lineage, epoch, leader, inSync, minInSync, featureLevel, nonce, reason, leaseNanos, removed, replicas);
+    }
+
+    /**
+     * Returns how many in-sync replicas, the leader included, hold an entry on their disks when it is committed. These
+     * are all of them, less the {@link #spare()} one if at least two and at least {@link #minInSync()} remain.
+     */
+    public int commitQuorum() {
+        return commitQuorum(inSync.size(), spare);
+    }
+
+    /** Returns the {@link #commitQuorum()} that this group would have with these values. */
+    public int commitQuorum(int inSyncReplicas, int spareReplicas) {
+        return Math.min(inSyncReplicas, Math.max(inSyncReplicas - spareReplicas, Math.max(2, minInSync)));
+    }
+
+    /**
+     * Returns whether a single in-sync replica may lack committed entries. A new leader then needs one other in-sync
+     * replica, because any two of them together hold everything.
+     */
+    public boolean commitsWithoutOne() {
+        return commitQuorum() < inSync.size();
     }
 
     /** Returns whether an operator has removed the node from the group. */

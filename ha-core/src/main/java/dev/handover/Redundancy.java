@@ -8,7 +8,8 @@ import java.util.TreeSet;
  * The number of copies that a group has of its acknowledged commands, and the missing nodes.
  *
  * @param level summary
- * @param inSync nodes that have every committed entry; sorted
+ * @param inSync nodes that have every committed entry, except that the slowest of three or more may be a moment behind
+ *     ({@link Configuration#commitQuorum()}); sorted
  * @param minInSync writes are refused with fewer in-sync nodes
  * @param missing nodes that should be in sync and are not; sorted. A process knows only itself and those that were in
  *     sync since it has started

@@ -295,8 +295,8 @@ public sealed interface HaEvent {
             implements HaEvent {}
 
     /**
-     * A leader without another copy accepts writes more slowly from now on, so that a replica can catch up and become
-     * one. This is reported once; {@link RedundancyChanged} reports the end.
+     * A leader accepts writes more slowly for a while, so that a replica can catch up: one that would be the only other
+     * copy, or an in-sync replica that commits do not wait for. This is reported once for each in-sync set.
      *
      * @param behind number of entries that the replica lacks now
      */
@@ -304,7 +304,7 @@ public sealed interface HaEvent {
         /** Returns a description for operators. */
         public String explained() {
             return "writes are taken more slowly until a replica that is " + behind
-                    + " entries behind has caught up: there is no other copy";
+                    + " entries behind has caught up: the group would otherwise lack this copy";
         }
     }
 

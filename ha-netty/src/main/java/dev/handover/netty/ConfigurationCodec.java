@@ -30,7 +30,7 @@ final class ConfigurationCodec {
         for (NodeId removed : configuration.removed()) {
             size += 2 + ByteBufUtil.utf8Bytes(removed.value());
         }
-        return size;
+        return size + (configuration.spare() == 0 ? 0 : 4);
     }
 
     static void encode(VersionedConfiguration stored, ByteBuf out) {
@@ -51,6 +51,9 @@ final class ConfigurationCodec {
         out.writeInt(configuration.removed().size());
         for (NodeId removed : configuration.removed()) {
             WireWriter.text(removed.value(), out);
+        }
+        if (configuration.spare() != 0) { // older releases take part only while it is 0
+            out.writeInt(configuration.spare());
         }
     }
 
@@ -74,9 +77,16 @@ final class ConfigurationCodec {
         for (int i = 0; i < gone; i++) {
             removed.add(in.name("transferred.removed", NodeId::of));
         }
+        int spare = 0;
+        if (in.hasMore()) {
+            spare = in.i32("transferred.spare");
+            if (spare == 0) {
+                throw in.error("transferred.spare", "is 0, which is written by leaving it out");
+            }
+        }
         try {
             Configuration configuration = new Configuration(
-                    lineage, epoch, leader, inSync, minInSync, featureLevel, nonce, reason, leaseNanos, removed);
+                    lineage, epoch, leader, inSync, minInSync, featureLevel, nonce, reason, leaseNanos, removed, spare);
             if (!configuration.inSync().equals(inSync)
                     || !configuration.removed().equals(removed)) {
                 throw in.error("transferred", inSync + " or " + removed + " is not in ascending order");

@@ -30,6 +30,8 @@ import java.util.List;
  * the values.
  */
 final class MessageCodec {
+    private static final long WANTS_SPARE = Wire.READINESS + 4;
+
     static { // loads what a new leader's first message needs, so that no failover waits for it
         CommandCodec.load();
         ConfigurationCodec.load();
@@ -67,8 +69,14 @@ final class MessageCodec {
             return Wire.LACKS_ROOM;
         } else if (message instanceof Message.Rest) {
             return Wire.REST;
-        } else if (message instanceof Message.Resting || message instanceof Message.Readiness) {
+        } else if (message instanceof Message.Resting
+                || message instanceof Message.Readiness
+                || message instanceof Message.WantsSpare) {
             return Wire.RESTING;
+        } else if (message instanceof Message.Prepare) {
+            return Wire.PREPARE;
+        } else if (message instanceof Message.Promise) {
+            return Wire.PROMISE;
         } else if (message instanceof Message.Beat) {
             return Wire.BEAT;
         } else if (message instanceof SnapshotChunk) {
@@ -97,8 +105,10 @@ final class MessageCodec {
     static long size(Message message) {
         if (message instanceof Append append) {
             return 5 * 8 + CommandCodec.size(append.entries());
-        } else if (message instanceof Ack || message instanceof LeaseRequest) {
+        } else if (message instanceof Ack || message instanceof LeaseRequest || message instanceof Message.Prepare) {
             return 3 * 8;
+        } else if (message instanceof Message.Promise promise) {
+            return 6 * 8 + CommandCodec.size(promise.entries());
         } else if (message instanceof Forward forward) {
             return CommandCodec.size(forward);
         } else if (message instanceof Replies replies) {
@@ -107,6 +117,7 @@ final class MessageCodec {
                 || message instanceof LeaseGranted
                 || message instanceof Message.Rest
                 || message instanceof Message.Resting
+                || message instanceof Message.WantsSpare
                 || message instanceof Message.Readiness) {
             return 2 * 8;
         } else if (message instanceof Message.Beat beat) {
@@ -158,6 +169,21 @@ final class MessageCodec {
             out.writeLong(mismatch.hintIndex());
             out.writeLong(mismatch.hintEpoch());
             out.writeLong(mismatch.round());
+        } else if (message instanceof Message.Prepare prepare) {
+            out.writeLong(prepare.epoch());
+            out.writeLong(prepare.index());
+            out.writeLong(prepare.indexEpoch());
+        } else if (message instanceof Message.Promise promise) {
+            out.writeLong(promise.epoch());
+            out.writeLong(promise.lastIndex());
+            out.writeLong(promise.lastEpoch());
+            out.writeLong(promise.grantedNanos());
+            out.writeLong(promise.prevIndex());
+            out.writeLong(promise.prevEpoch());
+            CommandCodec.encodeEntries(promise.entries(), out);
+        } else if (message instanceof Message.WantsSpare wish) {
+            out.writeLong(WANTS_SPARE);
+            out.writeLong(wish.epoch());
         } else if (message instanceof Stale stale) {
             out.writeLong(stale.epoch());
         } else if (message instanceof Join join) {
@@ -254,6 +280,10 @@ final class MessageCodec {
                                 in.i64("mismatch.hintIndex"),
                                 in.i64("mismatch.hintEpoch"),
                                 in.i64("mismatch.round"));
+                    case Wire.PREPARE ->
+                        new Message.Prepare(
+                                in.i64("prepare.epoch"), in.i64("prepare.index"), in.i64("prepare.indexEpoch"));
+                    case Wire.PROMISE -> decodePromise(in);
                     case Wire.STALE -> new Stale(in.i64("stale.epoch"));
                     case Wire.JOIN ->
                         new Join(
@@ -308,6 +338,17 @@ final class MessageCodec {
         return new Append(epoch, prevIndex, prevEpoch, CommandCodec.decodeEntries(in), commitIndex, round);
     }
 
+    private static Message.Promise decodePromise(WireReader in) throws WireFormatException {
+        return new Message.Promise(
+                in.i64("promise.epoch"),
+                in.i64("promise.lastIndex"),
+                in.i64("promise.lastEpoch"),
+                in.i64("promise.grantedNanos"),
+                in.i64("promise.prevIndex"),
+                in.i64("promise.prevEpoch"),
+                CommandCodec.decodeEntries(in));
+    }
+
     private static Message decodeResting(WireReader in) throws WireFormatException {
         long epoch = in.i64("resting.epoch");
         long index = in.i64("resting.lastIndex");
@@ -316,7 +357,7 @@ final class MessageCodec {
                 return new Message.Readiness(state, index);
             }
         }
-        return new Message.Resting(epoch, index);
+        return epoch == WANTS_SPARE ? new Message.WantsSpare(index) : new Message.Resting(epoch, index);
     }
 
     private static long code(ReadinessState state) {

@@ -61,8 +61,12 @@ final class Messages {
                         number(),
                         payload())
                 .as(LogEntry::new);
-        return Combinators.combine(number(), number(), number(), entry.list().ofMaxSize(10), number(), number())
-                .as(Append::new);
+        Arbitrary<List<LogEntry>> entries = entry.list().ofMaxSize(10);
+        return Arbitraries.oneOf(
+                Combinators.combine(number(), number(), number(), entries, number(), number())
+                        .<Message>as(Append::new),
+                Combinators.combine(number(), number(), number(), number(), number(), number(), entries)
+                        .<Message>as(Message.Promise::new));
     }
 
     private static Arbitrary<Message> forward() {
@@ -113,7 +117,8 @@ final class Messages {
                                         nonce,
                                         reason,
                                         level % 2 == 0 ? 0 : level,
-                                        level % 2 == 0 ? List.of() : List.of(NodeId.of("gone-1"), NodeId.of("gone-2"))),
+                                        level % 2 == 0 ? List.of() : List.of(NodeId.of("gone-1"), NodeId.of("gone-2")),
+                                        minInSync % 2),
                                 version)));
     }
 
@@ -169,6 +174,8 @@ final class Messages {
                             n.get(5).intValue()),
                     new Goodbye(n.get(0)),
                     new Message.LacksRoom(n.get(0)),
+                    new Message.WantsSpare(n.get(0)),
+                    new Message.Prepare(n.get(0), n.get(1), n.get(2)),
                     new Supports(n.get(0), n.get(1).intValue()),
                     new Message.Rest(n.get(0), n.get(1)),
                     new Message.Resting(n.get(0), n.get(1)),

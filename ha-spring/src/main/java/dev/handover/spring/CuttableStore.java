@@ -148,6 +148,11 @@ final class CuttableStore implements ConfigurationStore {
     }
 
     @Override
+    public boolean keepsSpare() {
+        return real.keepsSpare();
+    }
+
+    @Override
     public StoreDescription description() {
         return real.description();
     }

@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
  * reason=a does not answer
  * leaseNanos=200000000           only while leases are in use
  * removed=d,e                    only while nodes are removed
+ * spare=1                        only if it is not 0. Older releases refuse the key; they would take over alone
  * </pre>
  */
 final class ConfigurationCodec {
@@ -48,6 +49,9 @@ final class ConfigurationCodec {
                     "removed",
                     configuration.removed().stream().map(NodeId::value).collect(Collectors.joining(",")));
         }
+        if (configuration.spare() != 0) {
+            content = content.with("spare", configuration.spare());
+        }
         return content.encode();
     }
 
@@ -66,11 +70,12 @@ final class ConfigurationCodec {
         String reason = content.take("reason");
         long leaseNanos = content.has("leaseNanos") ? content.takeLong("leaseNanos") : 0;
         List<String> removedNames = content.has("removed") ? content.takeList("removed") : List.of();
+        int spare = content.has("spare") ? content.takeInt("spare") : 0;
         content.expectNoMore();
         try {
             List<NodeId> removed = removedNames.stream().map(NodeId::of).toList();
             return new Configuration(
-                    lineage, epoch, leader, inSync, minInSync, featureLevel, nonce, reason, leaseNanos, removed);
+                    lineage, epoch, leader, inSync, minInSync, featureLevel, nonce, reason, leaseNanos, removed, spare);
         } catch (IllegalArgumentException e) {
             throw new MalformedContentException(String.valueOf(e.getMessage()));
         }

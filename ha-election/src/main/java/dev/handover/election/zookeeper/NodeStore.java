@@ -123,6 +123,11 @@ final class NodeStore implements ConfigurationStore, Membership, RecordStore {
     }
 
     @Override
+    public boolean keepsSpare() {
+        return true;
+    }
+
+    @Override
     public Membership membership() {
         return this;
     }

@@ -230,6 +230,11 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore {
      * <p>An announcement waits for ZooKeeper without a time limit; its future fails only when the store is closed.
      */
     @Override
+    public boolean keepsSpare() {
+        return true;
+    }
+
+    @Override
     public Membership membership() {
         return membership;
     }

@@ -4,6 +4,7 @@ import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
+import dev.handover.replication.protocol.SpareSetting;
 import dev.handover.replication.recovery.CommittedPosition;
 import dev.handover.replication.recovery.NewHistory;
 import dev.handover.replication.recovery.RecoveryRefusedException;
@@ -112,7 +113,7 @@ public final class RestorePlan {
             throws IOException, RestoreRefusedException {
         RestoreMeter meter = new RestoreMeter(progress);
         try (RestoreDirectory directory = RestoreDirectory.create(dataDirectory, group())) {
-            UUID lineage = UUID.randomUUID();
+            UUID lineage = SpareSetting.lineageAfter(point.history().lineage(), UUID.randomUUID());
             RestoreLog log = new RestoreLog(restore.objects(meter::read), meter, point, lineage, epoch);
             ReplicaId replica = log.make(directory.group(), group(), node);
             directory.checkAbsent();

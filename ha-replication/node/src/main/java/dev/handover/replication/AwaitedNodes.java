@@ -4,14 +4,15 @@ import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.Redundancy;
 import dev.handover.ReplicaId;
+import dev.handover.Role;
 import dev.handover.coordination.Member;
 import dev.handover.logging.Loggers;
 import java.util.List;
 import org.slf4j.Logger;
 
 /**
- * Explains why a group has no leader when this replica waits for other nodes: only they have all of the group's data,
- * and none of them can be reached. On the event loop, except where noted.
+ * Explains why a group has no leader when this replica waits for other nodes: only they are certain to have all of the
+ * group's data, and none of them can be reached. On the event loop, except where noted.
  */
 final class AwaitedNodes {
     private static final Logger LOG = Loggers.of(AwaitedNodes.class);
@@ -46,9 +47,13 @@ final class AwaitedNodes {
         Configuration configuration = now.configuration();
         if (configuration == null
                 || now.fault() != null
-                || now.role().leads()
-                || configuration.isInSync(replica.self())
                 || configuration.isRemoved(replica.self().node())) {
+            return List.of();
+        }
+        if (configuration.commitsWithoutOne()) {
+            return now.role() == Role.LEADER || now.role() == Role.DRAINING ? List.of() : partners(configuration);
+        }
+        if (now.role().leads() || configuration.isInSync(replica.self())) {
             return List.of();
         }
         List<NodeId> connected = replica.node().connected();
@@ -59,6 +64,23 @@ final class AwaitedNodes {
         return copies.stream().anyMatch(connected::contains) ? List.of() : copies;
     }
 
+    /** Returns the in-sync nodes that are missing, if fewer than two are here. A new leader needs two (R26). */
+    private List<NodeId> partners(Configuration configuration) {
+        List<NodeId> missing = configuration.inSync().stream()
+                .filter(copy -> !isHere(copy))
+                .map(ReplicaId::node)
+                .toList();
+        return configuration.inSync().size() - missing.size() > 1 ? List.of() : missing;
+    }
+
+    private boolean isHere(ReplicaId copy) {
+        return copy.equals(replica.self())
+                || replica.node().connected().contains(copy.node())
+                        && replica.node().members().stream()
+                                .anyMatch(member -> member.node().equals(copy.node())
+                                        && copy.logId().equals(member.logs().get(replica.group())));
+    }
+
     /** Returns which nodes must be started, and why; empty if the group does not wait for any. Any thread. */
     String explained() {
         Standing now = replica.standing();
@@ -67,7 +89,21 @@ final class AwaitedNodes {
             return tooFewInSync(configuration);
         }
         List<NodeId> awaited = awaited(now);
-        return awaited.isEmpty() ? "" : unreachable(awaited);
+        if (configuration == null || awaited.isEmpty()) {
+            return "";
+        }
+        return configuration.commitsWithoutOne() ? withoutPartner(configuration, awaited) : unreachable(awaited);
+    }
+
+    private String withoutPartner(Configuration configuration, List<NodeId> missing) {
+        boolean none = missing.size() == configuration.inSync().size();
+        return "Group " + replica.group() + " needs two of its in-sync replicas for a new leader, because writes do not"
+                + " wait for the slowest one, and this node cannot reach those of nodes " + missing
+                + ": check the network, or start "
+                + (none ? "two of them with their data directories" : "one of them with its data directory")
+                + ". Only if their data is lost for good, stop all nodes and run 'ha-admin force-recover' with the best"
+                + " copy, for example 'ha-admin force-recover " + replica.node().directoryOf(replica.group()) + " "
+                + replica.node().store().option() + "': the last writes may then be lost";
     }
 
     private String tooFewInSync(Configuration configuration) {

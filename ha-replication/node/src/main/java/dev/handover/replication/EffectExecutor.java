@@ -82,7 +82,13 @@ final class EffectExecutor {
         return !term.serves() || history == null || core.commitIndex() == 0
                 ? null
                 : new CommittedPosition(
-                        history, core.epoch(), core.commitIndex(), core.commitEpoch(), Instant.now(), address);
+                        history,
+                        core.epoch(),
+                        core.commitIndex(),
+                        core.commitEpoch(),
+                        Instant.now(),
+                        address,
+                        core.heldByMembers());
     }
 
     void execute(List<Effect> effects) {

@@ -536,6 +536,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
 
         private HaNode start(ConfigurationStore store, Transport wire, Path directory) {
             NodeOptions checked = options();
+            SpareSupport.check(checked.spare(), store, wire);
             StorageOptions onDisk = storage;
             JournalReader reader = new JournalReader();
             NodeRuntime.LogStores logs = logStores == null

@@ -3,6 +3,7 @@ package dev.handover.replication;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.continuity.Targets;
 import dev.handover.replication.protocol.ProtocolOptions;
+import dev.handover.replication.protocol.SpareSetting;
 import java.time.Duration;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ record NodeOptions(
         Duration snapshotInterval,
         long snapshotMarginBytes,
         ProtocolOptions protocol,
+        SpareSetting.Wish spare,
         SortedMap<String, String> attributes,
         boolean transferToPreferred,
         boolean recordsFailovers,

@@ -12,6 +12,7 @@ import dev.handover.coordination.MemberAttributes;
 import dev.handover.replication.protocol.FeatureLevels;
 import dev.handover.replication.protocol.LeaseOptions;
 import dev.handover.replication.protocol.ProtocolOptions;
+import dev.handover.replication.protocol.SpareSetting;
 import dev.handover.replication.storage.StorageOptions;
 import dev.handover.replication.transport.Transport;
 import dev.handover.replication.voters.Voters;
@@ -54,6 +55,8 @@ abstract class NodeSettings {
     long snapshotMarginBytes = 256L << 20;
     long snapshotMarginEntries = ProtocolOptions.defaults().snapshotMarginEntries();
     int maxFeatureLevel = FeatureLevels.NEWEST;
+    private boolean keepsWayBack;
+    private @Nullable Integer spare;
     Duration readLease = Duration.ZERO;
     double clockDrift = LeaseOptions.OFF.drift();
     boolean learner;
@@ -222,6 +225,31 @@ abstract class NodeSettings {
     }
 
     /**
+     * Sets how many in-sync replicas a write does not wait for, in groups of three and more: 0 or 1. The default is 1,
+     * and 0 for groups that a release without this setting has created. Use the same value on all nodes. It can be
+     * changed with a rolling restart.
+     *
+     * <p>With 1, a follower that pauses, has a slow disk or fails does not delay writes. Each acknowledged write is
+     * still on at least two disks, and on {@link #minInSync}. The price: if the leader and a follower fail at the same
+     * moment, the last replica of three waits until one of them is back. With 0, it continues alone.
+     */
+    public HaNode.Builder spare(int replicas) {
+        spare = replicas;
+        return self();
+    }
+
+    private SpareSetting.Wish spareWish() {
+        Integer replicas = spare;
+        if (replicas == null) {
+            return keepsWayBack ? SpareSetting.Wish.NEVER : SpareSetting.Wish.IN_NEW_GROUPS;
+        } else if (replicas != 0 && replicas != 1) {
+            throw new IllegalArgumentException("spare " + replicas
+                    + " is neither 0 (writes wait for all in-sync replicas) nor 1 (for all but the slowest)");
+        }
+        return replicas == 0 ? SpareSetting.Wish.NEVER : SpareSetting.Wish.ALWAYS;
+    }
+
+    /**
      * Makes this node a learner in all its groups; default false. A learner follows and answers reads, {@link
      * Consistency#LOCAL} ones without a message. It is never in sync, so no commit waits for it; it never leads,
      * and does not count as a copy. Use it for analytics, or for a site that is too far away to wait for.
@@ -354,10 +382,11 @@ abstract class NodeSettings {
      * Sets the highest feature level that this node supports (R20); default {@link FeatureLevels#NEWEST}. A group
      * adopts a higher level as soon as all its connected nodes support it, and never returns to a lower one. To be
      * able to return to the previous release, set the present level on every node before its upgrade. Too low: a
-     * group with a higher level refuses the node.
+     * group with a higher level refuses the node. With this setting, the default of {@link #spare} is 0.
      */
     public HaNode.Builder maxFeatureLevel(int value) {
         maxFeatureLevel = value;
+        keepsWayBack = true;
         return self();
     }
 
@@ -488,6 +517,7 @@ abstract class NodeSettings {
                 snapshotInterval,
                 snapshotMarginBytes,
                 protocol,
+                spareWish(),
                 MemberAttributes.check(attributes),
                 transferToPreferred,
                 recordFailovers,

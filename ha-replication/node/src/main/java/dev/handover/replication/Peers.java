@@ -440,6 +440,10 @@ final class Peers implements TransportListener {
             for (LogEntry entry : append.entries()) {
                 bytes += entry.size();
             }
+        } else if (message instanceof Message.Promise promise) {
+            for (LogEntry entry : promise.entries()) {
+                bytes += entry.size();
+            }
         } else if (message instanceof Message.Forward forward) {
             for (Proposal proposal : forward.proposals()) {
                 bytes += MESSAGE_OVERHEAD / 8 + proposal.payload().length;

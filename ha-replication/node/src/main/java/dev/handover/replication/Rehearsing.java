@@ -65,7 +65,7 @@ final class Rehearsing {
         try {
             load();
             for (int round = 1; round <= ROUNDS && !ended.get(); round++) {
-                Rehearsal.takeOver(options);
+                Rehearsal.takeOver(options, round % 2); // without and with a spare replica
                 rounds = round;
                 LockSupport.parkNanos(this, PAUSE_NANOS);
             }

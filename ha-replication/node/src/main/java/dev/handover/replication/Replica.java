@@ -109,6 +109,8 @@ final class Replica
         core.mayRestAfter(node.options().failureTimeout().toNanos());
         core.movesAmong(node.preferredMoves());
         core.watchesApplier();
+        core.spare().set(SpareSupport.wish(node.options().spare(), node.configurationStore(), node.transport()));
+        core.spare().hold(SpareSupport.anyOlder(node.members()));
         steps = new CoreSteps(core, node);
         storeClient = new ConfigurationStoreClient(this, node.configurationStore());
         logWrites = new LogWrites(this, store);
@@ -465,6 +467,7 @@ final class Replica
     @Override
     public void nodesChanged() {
         node.peers().tellRanks(this);
+        core.spare().hold(SpareSupport.anyOlder(node.members()));
         board.lookForLostCopies();
     }
 

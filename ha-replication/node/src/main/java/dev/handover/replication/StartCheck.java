@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the data directory with the configuration store, once, before the replica takes part (R12). A replica in the
- * in-sync set has everything that was committed. If it has less, its directory was rolled back or copied, and it must
+ * in-sync set has everything that was committed, or with a spare replica everything that it has acknowledged. If it has less, its directory was rolled back or copied, and it must
  * neither lead nor count as a copy. A replica outside that set may have less, because the leader sends it the rest.
  */
 final class StartCheck {
@@ -74,7 +74,13 @@ final class StartCheck {
                 readAgain = true; // the configuration was read first, and may lack later changes
                 throw new CompletionException(new IOException("the configuration has changed meanwhile"));
             }
-            if (!holds(log, committed)) {
+            if (configuration.commitsWithoutOne()) {
+                long acknowledged = committed.held().getOrDefault(replica.self(), 0L);
+                if (log.lastIndex() < acknowledged || acknowledged == committed.index() && !holds(log, committed)) {
+                    evidence = "it ends at entry " + log.lastIndex() + ", and it had acknowledged entry " + acknowledged
+                            + " by " + committed.at();
+                }
+            } else if (!holds(log, committed)) {
                 evidence = "it ends at entry " + log.lastIndex() + ", and entry " + committed.index() + " of epoch "
                         + committed.epoch() + " was committed by " + committed.at();
             }

@@ -213,7 +213,7 @@ public final class InMemoryNetwork implements AutoCloseable {
 
         @Override
         public int protocolVersion() {
-            return 1;
+            return 2;
         }
 
         @Override

@@ -66,11 +66,13 @@ final class SkipCommand {
     private long epochOf(GroupId group, long index) throws IOException, RefusedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
-            List<ReplicaId> inSync = Store.configuration(store, group).inSync();
+            Configuration configuration = Store.configuration(store, group);
+            List<ReplicaId> inSync = configuration.inSync();
             Map<String, Map<String, String>> states = live.states(group);
             List<String> epochs = new ArrayList<>();
             String problem = "";
             boolean applied = false;
+            int waiting = 0;
             for (ReplicaId replica : inSync) {
                 Map<String, String> state = states.get(replica.node().value());
                 if (state == null || state.containsKey("problem")) {
@@ -86,11 +88,15 @@ final class SkipCommand {
                                     ? "it has stopped at index " + state.get("failedIndex")
                                     : "role " + state.get("role") + ", applied " + state.get("appliedIndex"));
                     applied |= Long.parseLong(state.getOrDefault("appliedIndex", "0")) >= index;
+                    waiting += state.containsKey("failedIndex") ? 0 : 1;
                 } else {
                     epochs.add(state.get("failedEpoch"));
                 }
             }
-            if (problem.isEmpty() && epochs.stream().distinct().count() == 1) {
+            // The last replica cannot lead alone if commits do not wait for all, so it may never reach the entry.
+            boolean lastWaits =
+                    configuration.commitsWithoutOne() && !applied && waiting == 1 && epochs.size() == inSync.size() - 1;
+            if ((problem.isEmpty() || lastWaits) && epochs.stream().distinct().count() == 1) {
                 return Long.parseLong(epochs.get(0));
             }
             if (applied || System.nanoTime() - deadline > 0) {

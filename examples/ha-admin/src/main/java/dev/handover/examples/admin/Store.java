@@ -146,6 +146,7 @@ final class Store {
                 .with("removed", configuration.removed())
                 .with("redundancy", configuration.inSync().size())
                 .with("minInSync", configuration.minInSync())
+                .with("spare", configuration.spare())
                 .with("featureLevel", configuration.featureLevel())
                 .with("reason", configuration.reason());
     }

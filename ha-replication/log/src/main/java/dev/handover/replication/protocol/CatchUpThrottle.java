@@ -9,7 +9,13 @@ import java.util.Collection;
  * remain the only copy for as long as the load lasts. Once in sync, the learner would limit the pace anyway.
  *
  * <p>A learner that is far slower than the leader, stuck, silent, or has to wait (R7, R8) does not slow down the
- * leader. This class only asks callers to wait; no other rule depends on it.
+ * leader.
+ *
+ * <p>With a spare member, commits keep the pace of the faster followers, and a slightly slower one would drop out
+ * under full load. So commands wait in the same way for a member that the leader cannot send the committed entries to
+ * any more, if it is at least half as fast as the leader.
+ *
+ * <p>This class only asks callers to wait; no other rule depends on it.
  */
 final class CatchUpThrottle {
     /**
@@ -17,6 +23,9 @@ final class CatchUpThrottle {
      * waits for one, half of that is enough.
      */
     private static final int WORTH = 8;
+
+    /** The same for a spare member. There are other copies, so the group gives up less for it. */
+    private static final int WORTH_AS_SPARE = 2;
 
     private final ReplicaState state;
     private final InSyncPolicy policy;
@@ -54,6 +63,14 @@ final class CatchUpThrottle {
                     now = Math.max(now, follower.match);
                 }
             }
+        } else if (configuration.commitsWithoutOne()) {
+            for (FollowerProgress follower : followers) {
+                if (follower.next <= state.commitIndex // R24: as much as is allowed is in transit
+                        && configuration.isInSync(follower.id)
+                        && state.now - follower.movedNanos <= state.options.heartbeatNanos()) {
+                    now = Math.max(now, follower.match);
+                }
+            }
         }
         long more = nearest == 0 ? 0 : Math.max(0, now - nearest);
         nearest = now;
@@ -63,7 +80,8 @@ final class CatchUpThrottle {
             count();
         } else if (state.now - sinceNanos >= state.options.failureTimeoutNanos()) {
             freely = waited ? freely : appended;
-            isWorthIt = freely > 0 && gained * (isWorthIt ? 2 * WORTH : WORTH) >= freely;
+            int worth = configuration.commitsWithoutOne() ? WORTH_AS_SPARE : WORTH;
+            isWorthIt = freely > 0 && gained * (isWorthIt ? 2 * worth : worth) >= freely;
             count();
         }
         room = isWorthIt ? Math.min(room + more, 2 * state.options.joinLagEntries()) : 0;

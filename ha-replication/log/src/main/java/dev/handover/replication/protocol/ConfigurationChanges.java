@@ -1,5 +1,6 @@
 package dev.handover.replication.protocol;
 
+import dev.handover.Configuration;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.VersionedConfiguration;
 import java.util.ArrayList;
@@ -7,7 +8,7 @@ import java.util.List;
 
 /**
  * Proposes a leader's changes of the configuration, one at a time (R6): removes members (R7), adds learners (R8),
- * raises the feature level (R20), and turns leases on and off (R16).
+ * raises the feature level (R20), and turns leases (R16) and the spare member (R28) on and off.
  */
 final class ConfigurationChanges {
     private final ReplicaState state;
@@ -60,11 +61,42 @@ final class ConfigurationChanges {
                 expand(remaining);
                 raiseFeatureLevel();
                 agreeOnLeases();
+                agreeOnSpare();
             }
-        } else if (policy.mayRemove(gone, group.followers.values(), agent)) {
+        } else if (policy.mayRemove(gone, group.followers.values(), agent)
+                && quorum.mayChangeTo(remaining, group.configuration.spare())) {
             gone.forEach(policy::penalise);
             policy.hears();
-            propose(remaining, "removed " + why); // R7
+            propose(remaining, group.configuration.spare(), "removed " + why); // R7
+        }
+    }
+
+    /** R28: returns the number of spare members that an in-sync set of this size should have. */
+    private int spareFor(int members) {
+        Configuration present = group.configuration;
+        if (!state.spare.isWanted(present.lineage())) {
+            return 0;
+        } else if (present.spare() > 0) {
+            return present.spare();
+        }
+        boolean may = members > 2 && !state.featureLevelHeld && !state.spare.isHeld();
+        for (FollowerProgress follower : group.followers.values()) {
+            may &= follower.wantsSpare; // R28: an older release would take over alone
+        }
+        return may ? 1 : 0;
+    }
+
+    private void agreeOnSpare() {
+        List<ReplicaId> inSync = group.configuration.inSync();
+        int wanted = spareFor(inSync.size());
+        if (wanted != group.configuration.spare()
+                && quorum.isServing()
+                && agent.proposal() == null
+                && quorum.mayChangeTo(inSync, wanted)) {
+            propose(
+                    inSync,
+                    wanted,
+                    wanted == 0 ? "commits wait for all replicas" : "commits do not wait for the slowest replica");
         }
     }
 
@@ -83,7 +115,13 @@ final class ConfigurationChanges {
     }
 
     private void expand(List<ReplicaId> members) {
-        if (!quorum.isReconciled()) { // R8: only after all members have acknowledged the leader's barrier
+        if (!quorum.isReconciled()) { // R8: only after the members have acknowledged the leader's barrier
+            return;
+        }
+        int spare = spareFor(members.size() + 1);
+        if (group.configuration.commitsWithoutOne()
+                || group.configuration.commitQuorum(members.size() + 1, spare) <= members.size()) {
+            expandUncounted(members, spare);
             return;
         }
         group.followers.values().forEach(this::count);
@@ -99,7 +137,30 @@ final class ConfigurationChanges {
         if (!ready.isEmpty()) {
             List<ReplicaId> inSync = new ArrayList<>(members);
             inSync.addAll(ready);
-            propose(inSync, "added " + ready);
+            propose(inSync, spareFor(inSync.size()), "added " + ready);
+        }
+    }
+
+    /** R8: adds learners without making commits wait for them, which is possible with a spare member. */
+    private void expandUncounted(List<ReplicaId> members, int spare) {
+        List<ReplicaId> ready = new ArrayList<>();
+        for (FollowerProgress learner : group.followers.values()) {
+            stopCounting(learner);
+            if (!group.configuration.isInSync(learner.id)
+                    && policy.whyGone(learner) == null
+                    && !feed.needs(learner)
+                    && policy.keepsUp(learner)
+                    && learner.match >= quorum.barrierIndex()) {
+                ready.add(learner.id);
+            }
+        }
+        if (ready.isEmpty()) {
+            return;
+        }
+        List<ReplicaId> inSync = new ArrayList<>(members);
+        inSync.addAll(ready);
+        if (quorum.mayChangeTo(inSync, spare)) { // R27
+            propose(inSync, spare, "added " + ready);
         }
     }
 
@@ -123,12 +184,15 @@ final class ConfigurationChanges {
         }
     }
 
-    private void propose(List<ReplicaId> inSync, String why) {
+    private void propose(List<ReplicaId> inSync, int spare, String why) {
         VersionedConfiguration known = agent.known();
         if (known != null
                 // With another epoch, another replica leads already.
                 && known.configuration().epoch() == group.configuration.epoch()) {
-            agent.propose(known.version(), state.successor(group.configuration, state.self, inSync, why));
+            agent.propose(
+                    known.version(),
+                    state.successor(group.configuration, state.self, inSync, why)
+                            .withSpare(spare));
         }
     }
 

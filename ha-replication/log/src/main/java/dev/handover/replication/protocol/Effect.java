@@ -124,8 +124,8 @@ public sealed interface Effect {
             implements Effect {}
 
     /**
-     * Commands begin to wait for a learner that would be the only other copy (R24). Reported once until the in-sync set
-     * changes.
+     * Commands begin to wait for a learner that would be the only other copy, or for a spare member that falls behind
+     * (R24). Reported once until the in-sync set changes.
      *
      * @param behind number of entries that the learner lacks
      */

@@ -51,6 +51,7 @@ final class FailoverCandidate {
         if (!configuration.isInSync(state.self) // R13
                 || !(following.suspects() || oneself && everyoneIsHere(configuration))
                 || state.now < nextProposalNanos
+                || lacksPartner(configuration)
                 || !oneself && mustWaitForOthers(configuration)) {
             return;
         }
@@ -59,8 +60,11 @@ final class FailoverCandidate {
             agent.read();
             return;
         }
-        List<ReplicaId> inSync = state.contact.answering(
-                following.reachableWithout(configuration.leader(), configuration.inSync()), configuration.minInSync());
+        List<ReplicaId> inSync = configuration.commitsWithoutOne() // R26: the set stays whole
+                ? configuration.inSync()
+                : state.contact.answering(
+                        following.reachableWithout(configuration.leader(), configuration.inSync()),
+                        configuration.minInSync());
         following.suspect();
         state.become(Role.CANDIDATE, "takes over from " + configuration.leader());
         state.effects.add(
@@ -76,9 +80,25 @@ final class FailoverCandidate {
                                 : "take-over from " + configuration.leader()));
     }
 
+    /**
+     * R26: returns whether this replica would need the promise of another member, and reaches none. It would depose the
+     * leader, and could then not lead.
+     */
+    private boolean lacksPartner(Configuration configuration) {
+        if (!configuration.commitsWithoutOne()) {
+            return false;
+        }
+        for (ReplicaId member : configuration.inSync()) {
+            if (!member.equals(state.self) && !member.equals(configuration.leader()) && state.contact.reaches(member)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** R23: returns whether another replica should rather lead and must be given more time. */
     private boolean mustWaitForOthers(Configuration configuration) {
-        long wait = state.preference.candidateWait(configuration, following.leaderIsGone());
+        long wait = state.preference.candidateWait(configuration, following.leaderIsGone(), following.lacksCommitted());
         return wait > 0 && following.suspectedForNanos() < wait;
     }
 

@@ -54,6 +54,9 @@ final class FollowerProgress {
     /** R20: the highest level that the replica has reported on its current connection; until then, the first level. */
     int featureLevel = FeatureLevels.FIRST;
 
+    /** R28: the replica has reported on its current connection that commits may do without one member. */
+    boolean wantsSpare;
+
     /** R22: the replica's own setting excludes it from the in-sync set. */
     boolean learner;
 

@@ -2,7 +2,6 @@ package dev.handover.replication.protocol;
 
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -49,6 +48,8 @@ final class Followership {
 
     private long nextRequestId;
     private int groupLevel = FeatureLevels.FIRST;
+    /** The greatest commit index that a leader has sent, also if this log does not reach it. */
+    private long leadersCommit;
 
     Followership(ReplicaState state) {
         this.state = state;
@@ -89,6 +90,11 @@ final class Followership {
     /** Returns whether there is proof that the suspected leader no longer leads. */
     boolean leaderIsGone() {
         return gone;
+    }
+
+    /** R23: returns whether this log is known to lack committed entries, which a spare member may. */
+    boolean lacksCommitted() {
+        return state.log.lastIndex() < leadersCommit;
     }
 
     void leaderGone() {
@@ -149,6 +155,7 @@ final class Followership {
         suspected = false;
         gone = false;
         resting = false;
+        leadersCommit = Math.max(leadersCommit, append.commitIndex());
         boolean newRound = append.round() > round;
         round = Math.max(round, append.round());
         long known = state.log.firstIndex() - 1;
@@ -160,7 +167,7 @@ final class Followership {
             return;
         }
         missingIndex = 0;
-        boolean appended = take(append);
+        boolean appended = LogMatching.take(state, append.epoch(), append.prevIndex(), append.entries());
         matched = Math.max(matched, append.prevIndex() + append.entries().size());
         state.advanceCommit(Math.min(append.commitIndex(), matched));
         if (append.entries().isEmpty()) {
@@ -239,44 +246,6 @@ final class Followership {
                             + (state.log.firstIndex() - 1) + ", up to where everything is committed and in a snapshot");
         }
         state.send(to, new Message.Mismatch(state.highestEpoch, prevIndex, hint, state.log.epochAt(hint), round));
-    }
-
-    /**
-     * R3: skips entries that the log already holds, truncates what conflicts, and appends the rest. Returns whether
-     * anything was appended.
-     */
-    private boolean take(Message.Append append) {
-        List<LogEntry> entries = append.entries();
-        long expected = append.prevIndex() + 1;
-        int first = 0;
-        while (first < entries.size() && isHere(entries.get(first))) {
-            first++;
-        }
-        for (LogEntry entry : entries) {
-            if (entry.index() != expected++ || entry.epoch() > append.epoch()) {
-                throw new InvariantViolation(
-                        "append of epoch " + append.epoch() + " after " + append.prevIndex() + " holds " + entry);
-            }
-        }
-        if (first == entries.size()) {
-            return false;
-        }
-        long cut = entries.get(first).index();
-        if (cut <= state.log.lastIndex()) {
-            if (cut <= state.commitIndex) { // R3
-                throw new InvariantViolation("the leader of epoch " + append.epoch() + " would cut the log at " + cut
-                        + ", but everything up to " + state.commitIndex + " is committed");
-            }
-            state.log.truncateFrom(cut);
-        }
-        state.log.append(new ArrayList<>(entries.subList(first, entries.size())));
-        state.log.forgetUpTo(state.apply.handedIndex());
-        return true;
-    }
-
-    /** Returns whether the log holds this entry, or a snapshot its effect. */
-    private boolean isHere(LogEntry entry) {
-        return entry.index() < state.log.firstIndex() - 1 || state.log.epochAt(entry.index()) == entry.epoch();
     }
 
     /**

@@ -8,9 +8,9 @@ import java.util.TreeMap;
  * The leases that this replica has granted to leaders (R16). Until they have expired on its own clock, it commits
  * nothing as a leader itself and admits no replica.
  *
- * <p>Its own grants are sufficient for this, because a leader relies on the grants of <em>all</em> other members of the
- * in-sync set, its successor included. Grants outlive roles and epochs. They end early only when their holder reports
- * that it has stopped leading.
+ * <p>Its own grants are sufficient for this if a leader relies on the grants of <em>all</em> other members of the
+ * in-sync set, its successor included. With a spare member, those of one other member count, too (R26). Grants outlive
+ * roles and epochs. They end early only when their holder reports that it has stopped leading.
  */
 final class Grants {
     private record Grant(long epoch, long untilNanos) {}
@@ -52,5 +52,14 @@ final class Grants {
         given.values().removeIf(grant -> now >= grant.untilNanos);
         boolean forgottenLapsed = !mayHaveForgotten || now - startedNanos >= periodNanos; // R16
         return given.isEmpty() && forgottenLapsed;
+    }
+
+    /** Returns for how much longer a leader may rely on a grant of this replica; 0 if all have {@link #lapsed}. */
+    long remainingNanos(long now, long periodNanos) {
+        long remaining = mayHaveForgotten ? periodNanos - (now - startedNanos) : 0;
+        for (Grant grant : given.values()) {
+            remaining = Math.max(remaining, grant.untilNanos - now);
+        }
+        return Math.max(0, remaining);
     }
 }

@@ -123,6 +123,7 @@ final class InSyncPolicy {
         inMinority = members > 2 && 2 * responding < members;
         hurries = awaited
                 && quiet > 0
+                && members - quiet < configuration.commitQuorum() // otherwise nothing waits for them
                 && members > 2
                 && members - quiet >= configuration.minInSync()
                 && 2 * heardAfter(quietSinceNanos, configuration, followers) > members;

@@ -36,11 +36,17 @@ final class Leadership {
     private final TransferTargets transferTargets;
     private final CatchUpThrottle catchUpThrottle;
     private final Quiescence quiescence;
+    /** R26: gets what this log lacks; null after the barrier was appended. */
+    private @Nullable TailRecovery recovery;
+
     private boolean epochWasDurable;
     private long epochSinceNanos;
     private long drainDeadlineNanos = Long.MAX_VALUE;
 
-    /** Begins to lead. The whole local log counts, and the barrier is appended after it (R9). */
+    /**
+     * Begins to lead. The whole local log counts, and the barrier is appended after it (R9). With a spare member, the
+     * log is completed from that of another member first (R26).
+     */
     Leadership(ReplicaState state, ConfigurationAgent agent, VersionedConfiguration won) {
         this.state = state;
         this.agent = agent;
@@ -52,8 +58,7 @@ final class Leadership {
         feed = new SnapshotFeed(state, followers);
         policy = new InSyncPolicy(state);
         shipping = new LogShipping(state, followers, feed, policy, reads);
-        long barrierIndex = state.log.lastIndex() + 1;
-        quorum = new Quorum(state, agent, group, reads, barrierIndex);
+        quorum = new Quorum(state, agent, group, reads);
         configurationChanges = new ConfigurationChanges(state, agent, group, quorum, policy, feed);
         transferTargets = new TransferTargets(state, group, policy, shipping);
         catchUpThrottle = new CatchUpThrottle(state, policy);
@@ -61,11 +66,52 @@ final class Leadership {
         epochSinceNanos = state.now;
         state.rememberEpoch(
                 configuration.epoch(), configuration.lineage()); // R2: before the barrier, and before anything is sent
+        group.followConfiguration();
+        state.become(Role.RECONCILING, configuration.reason());
+        if (configuration.commitsWithoutOne()) { // R26
+            for (FollowerProgress follower : followers.values()) { // the old leader is still a member
+                follower.refused = state.refused.contains(follower.id.node());
+            }
+            recovery = new TailRecovery(state, agent, configuration);
+        } else {
+            appendBarrier();
+        }
+    }
+
+    private void appendBarrier() {
+        Configuration configuration = group.configuration;
+        long barrierIndex = state.log.lastIndex() + 1;
+        quorum.begins(barrierIndex);
         long timestamp = clock.timestamp(); // R19
         state.log.append(List.of(LogEntry.barrier(
                 barrierIndex, configuration.epoch(), timestamp, FeatureLevels.barrierPayload(configuration))));
-        group.followConfiguration();
-        state.become(Role.RECONCILING, configuration.reason());
+        shipping.begin();
+    }
+
+    /** R26: a member helps no earlier leader any more, and shows the end of its log. */
+    void promised(ReplicaId from, Message.Promise promise) {
+        if (promise.epoch() != group.configuration.epoch() || !group.configuration.isInSync(from)) { // R26
+            return;
+        }
+        heard(from);
+        quorum.promised(state.now + promise.grantedNanos());
+        TailRecovery running = recovery;
+        if (running != null && running.completedBy(from, promise)) {
+            recovery = null;
+            appendBarrier();
+            epochWasDurable = false;
+            persisted();
+        }
+    }
+
+    /** Returns whether this leader still has to complete its log from that of another member (R26). */
+    boolean isRecovering() {
+        return recovery != null;
+    }
+
+    /** R27: returns whether a smaller in-sync set may be proposed now. If not, the caller asks again soon. */
+    boolean mayShrinkTo(List<ReplicaId> inSync) {
+        return quorum.mayChangeTo(inSync, group.configuration.spare());
     }
 
     /** The leader's change of the in-sync set is confirmed. Begins the next epoch of the same leadership. */
@@ -141,6 +187,11 @@ final class Leadership {
                 awaited.put(member.node(), why);
             }
         }
+        if (recovery != null // R26: no removal would help
+                || awaited.size() == 1
+                        && !quorum.needs(awaited.keySet().iterator().next())) {
+            awaited.clear();
+        }
         if (state.disk.standsStill()) {
             awaited.put(state.self.node(), "its disk completes no write");
         }
@@ -159,13 +210,16 @@ final class Leadership {
 
     // ---- commands
 
-    /** R24: returns whether new commands should wait for a learner. */
+    /** Returns whether new commands should wait for a replica that catches up (R24), or for the barrier (R26). */
     boolean asksToWait() {
-        return drainDeadlineNanos == Long.MAX_VALUE && catchUpThrottle.asksToWait();
+        return drainDeadlineNanos == Long.MAX_VALUE
+                && (recovery != null
+                        ? state.now - epochSinceNanos < state.options.failureTimeoutNanos()
+                        : catchUpThrottle.asksToWait());
     }
 
     void propose(List<? extends Proposed> proposals) {
-        if (drainDeadlineNanos != Long.MAX_VALUE) {
+        if (drainDeadlineNanos != Long.MAX_VALUE || recovery != null) {
             state.effects.add(new Effect.Rejected(proposals, Effect.Rejection.NOT_LEADER));
             return;
         }
@@ -253,6 +307,14 @@ final class Leadership {
         }
     }
 
+    /** R28: the replica knows commits without the slowest member, and wants them. */
+    void wantsSpare(ReplicaId from, Message.WantsSpare message) {
+        FollowerProgress follower = heard(from);
+        if (follower != null && message.epoch() == group.configuration.epoch()) {
+            follower.wantsSpare = true;
+        }
+    }
+
     /** R15: the replica has no room on its disk and should not lead. */
     void lacksRoom(ReplicaId from, Message.LacksRoom message) {
         FollowerProgress follower = heard(from);
@@ -316,7 +378,7 @@ final class Leadership {
     /** R16: answers reads without a confirmation round if there is a lease. */
     void readLeased(List<Long> readIds) {
         Lease lease = isServing() && agent.proposal() == null && !quorum.awaitsStore() // R6, R25
-                ? state.leases.current(group.configuration, quorum.members(), followers)
+                ? state.leases.current(group)
                 : null;
         if (lease == null) {
             read(readIds);
@@ -362,8 +424,12 @@ final class Leadership {
                 follower.wake(state.now, state.now); // R21
                 follower.refused = false;
                 follower.featureLevel = FeatureLevels.FIRST; // R20: the node may run another release now
+                follower.wantsSpare = false;
                 shipping.connected(follower);
             }
+        }
+        if (recovery != null) {
+            recovery.connected(node);
         }
     }
 
@@ -392,13 +458,19 @@ final class Leadership {
     }
 
     private void changeConfiguration() {
-        configurationChanges.propose(drainDeadlineNanos == Long.MAX_VALUE);
+        if (recovery == null) { // R26
+            configurationChanges.propose(drainDeadlineNanos == Long.MAX_VALUE);
+        }
     }
 
     // ---- time
 
     void tick(boolean paused) {
         policy.tick(paused);
+        if (recovery != null) {
+            recovery.tick();
+            return;
+        }
         policy.look(group.configuration, followers, state.commitIndex < state.log.lastIndex() || reads.unconfirmed());
         for (FollowerProgress follower : followers.values()) {
             if (paused) {
@@ -416,9 +488,10 @@ final class Leadership {
         if (!state.epochIsDurable()) {
             return;
         }
-        if (!quorum.isReconciled()) {
-            quorum.advance(); // grants may have expired
-        } else if (quorum.isServing()) {
+        if (!quorum.isReconciled() || quorum.hasIntent()) {
+            quorum.advance(); // grants, or the wait for another in-sync set, may have ended
+        }
+        if (quorum.isServing()) {
             state.leases.renew(group.configuration, followers.values());
         }
         quorum.lookAtReads();
@@ -440,6 +513,7 @@ final class Leadership {
                 && !state.disk.lacksRoom()
                 && state.applier.isIdle()
                 && reads.isEmpty()
+                && !quorum.hasIntent()
                 && quiescence.isSettled();
     }
 
@@ -492,6 +566,9 @@ final class Leadership {
     String drained() {
         if (drainDeadlineNanos == Long.MAX_VALUE) {
             return null;
+        }
+        if (recovery != null) {
+            return "stopped before it had appended anything as leader";
         }
         boolean committed = state.commitIndex == state.log.lastIndex();
         boolean applied = state.apply.appliedIndex() == state.commitIndex;

@@ -1,15 +1,13 @@
 package dev.handover.replication.protocol;
 
 import dev.handover.Configuration;
-import dev.handover.ReplicaId;
+import dev.handover.replication.protocol.GroupView.Answer;
 import java.util.Collection;
-import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's leases (R16), after C. Gray and D. Cheriton, "Leases", 1989. While <em>every</em> other member of the
- * in-sync set has a valid grant, no other leader can have committed anything.
+ * A leader's leases (R16), after C. Gray and D. Cheriton, "Leases", 1989. While as many members of the in-sync
+ * set as a commit needs have given a valid grant, no other leader can have committed anything.
  *
  * <p>A grant is counted from the time at which the leader sent its request, on the leader's clock, less the allowance
  * for drift. The object exists as long as the replica, so that terms never repeat.
@@ -46,20 +44,15 @@ final class Leases {
 
     /** Returns the current lease, or null if there is none. */
     @Nullable
-    Lease current(Configuration configuration, Set<ReplicaId> members, Map<ReplicaId, FollowerProgress> followers) {
+    Lease current(GroupView group) {
+        Configuration configuration = group.configuration;
         long usable = state.options.leases().usable(period(configuration));
         if (usable == 0) {
             return null;
         }
-        long grantedNanos = state.now;
-        for (ReplicaId id : members) { // R16: each of them must have granted a lease
-            FollowerProgress follower = followers.get(id);
-            if (follower == null || !follower.granted) {
-                return null;
-            }
-            grantedNanos = Math.min(grantedNanos, follower.grantedNanos);
-        }
-        if (state.now >= grantedNanos + usable) {
+        long grantedNanos = Math.min( // R16: as many as a commit needs must have granted a lease
+                state.now, group.reached(configuration.inSync(), configuration.commitQuorum(), Answer.GRANT));
+        if (grantedNanos == GroupView.NOTHING || state.now >= grantedNanos + usable) {
             return null;
         }
         used = true;

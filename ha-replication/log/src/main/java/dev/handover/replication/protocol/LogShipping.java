@@ -13,6 +13,8 @@ final class LogShipping {
     private final SnapshotFeed feed;
     private final InSyncPolicy policy;
     private final ReadConfirmation reads;
+    /** The log is complete, and has the barrier. Nothing is sent before (R26). */
+    private boolean begun;
 
     LogShipping(
             ReplicaState state,
@@ -27,9 +29,18 @@ final class LogShipping {
         this.reads = reads;
     }
 
+    /** The barrier was appended. What was assumed about the replicas' logs before may refer to another log. */
+    void begin() {
+        begun = true;
+        for (FollowerProgress follower : followers.values()) {
+            follower.next = state.log.lastIndex();
+            follower.probing = false;
+        }
+    }
+
     /** Returns whether this replica can be reached, as far as is known, and this leader is not isolated itself. */
     boolean canReach(FollowerProgress follower) {
-        return state.reachable(follower.id) && !policy.isDeaf(); // R7
+        return begun && state.reachable(follower.id) && !policy.isDeaf(); // R7
     }
 
     void replicateToAll() {

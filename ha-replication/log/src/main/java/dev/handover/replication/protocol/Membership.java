@@ -130,6 +130,10 @@ final class Membership {
             tell(asked, MembersOutcome.REFUSED, refusal);
             return true;
         }
+        List<ReplicaId> inSync = asked.remove ? without(asked.node, configuration) : configuration.inSync();
+        if (!inSync.equals(configuration.inSync()) && !leading.mayShrinkTo(inSync)) { // R27
+            return false;
+        }
         List<NodeId> removed = new ArrayList<>(configuration.removed());
         removed.remove(asked.node);
         if (asked.remove) {
@@ -138,7 +142,7 @@ final class Membership {
         Configuration next = state.successor(
                         configuration,
                         state.self,
-                        asked.remove ? without(asked.node, configuration) : configuration.inSync(),
+                        inSync,
                         (asked.remove ? "an operator removed " : "an operator admitted again ") + asked.node)
                 .withRemoved(removed);
         agent.propose(known.version(), next);

@@ -43,6 +43,46 @@ public sealed interface Message {
      */
     record Mismatch(long epoch, long prevIndex, long hintIndex, long hintEpoch, long round) implements OfCore {}
 
+    /**
+     * Sent by the new leader of {@code epoch} before it appends anything, and repeated until it is answered: asks for a
+     * {@link Promise} (R26).
+     *
+     * @param index the sender wants the entries after this one, if the receiver's log is more recent
+     * @param indexEpoch epoch of the sender's entry at {@code index}
+     */
+    record Prepare(long epoch, long index, long indexEpoch) implements OfCore {}
+
+    /**
+     * Answers {@link Prepare}: the sender has adopted {@code epoch} durably, so it helps no earlier leader any more
+     * (R26).
+     *
+     * @param lastIndex end of the sender's log
+     * @param lastEpoch epoch of the entry at {@code lastIndex}
+     * @param grantedNanos for how much longer an earlier leader may rely on a lease of the sender (R16)
+     * @param prevIndex index before the first entry, at which the logs may agree; {@link #COMPACTED} if only a snapshot
+     *     contains what the new leader lacks
+     * @param prevEpoch epoch of the entry at {@code prevIndex}
+     * @param entries entries without gaps, from {@code prevIndex + 1} on; empty if the new leader lacks none
+     */
+    record Promise(
+            long epoch,
+            long lastIndex,
+            long lastEpoch,
+            long grantedNanos,
+            long prevIndex,
+            long prevEpoch,
+            List<LogEntry> entries)
+            implements OfCore {
+        /** Value of {@code prevIndex}: the sender's log no longer contains the entries that were asked for. */
+        public static final long COMPACTED = -1;
+    }
+
+    /**
+     * Sent to the leader of {@code epoch} while commits wait for all members: the sender knows R26, and its setting
+     * allows commits without the slowest member.
+     */
+    record WantsSpare(long epoch) implements OfCore {}
+
     /** Answers a message of an older epoch (R2): the sender has adopted {@code epoch}. */
     record Stale(long epoch) implements OfCore {}
 

@@ -3,7 +3,9 @@ package dev.handover.replication.protocol;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
+import dev.handover.coordination.VersionedConfiguration;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** Passes messages of other replicas, and changes of the connections to them, to the responsible classes. */
 final class PeerEvents {
@@ -15,6 +17,7 @@ final class PeerEvents {
     private final FailoverCandidate failover;
     private final RoleChanges roles;
     private final Quiescence quiescence;
+    private final Promises promises;
 
     PeerEvents(
             ReplicaState state,
@@ -22,13 +25,15 @@ final class PeerEvents {
             Followership following,
             FailoverCandidate failover,
             RoleChanges roles,
-            Quiescence quiescence) {
+            Quiescence quiescence,
+            Promises promises) {
         this.state = state;
         this.agent = agent;
         this.following = following;
         this.failover = failover;
         this.roles = roles;
         this.quiescence = quiescence;
+        this.promises = promises;
     }
 
     // ---- connections
@@ -36,6 +41,7 @@ final class PeerEvents {
     void connected(NodeId peer) {
         state.connected.add(peer);
         state.refused.remove(peer);
+        state.spare.reportAgain();
         state.heard.remove(peer);
         Leadership leading = roles.leading();
         if (leading != null) {
@@ -124,7 +130,19 @@ final class PeerEvents {
             if (leadership != null) {
                 leadership.mismatch(from, mismatch);
             }
-        } else if (message instanceof Message.Stale stale) {
+        } else if (message instanceof Message.Prepare prepare) {
+            prepare(from, prepare);
+        } else if (message instanceof Message.Promise promise) {
+            if (leadership != null) {
+                leadership.promised(from, promise);
+            }
+        } else {
+            receivedBesideLog(from, message, leadership);
+        }
+    }
+
+    private void receivedBesideLog(ReplicaId from, Message.OfCore message, @Nullable Leadership leadership) {
+        if (message instanceof Message.Stale stale) {
             if (stale.epoch() > state.highestEpoch) {
                 agent.read(); // only the configuration shows who leads, and whether it is this replica
             }
@@ -133,6 +151,10 @@ final class PeerEvents {
         } else if (message instanceof Message.Supports supports) {
             if (leadership != null) {
                 leadership.supports(from, supports);
+            }
+        } else if (message instanceof Message.WantsSpare wish) {
+            if (leadership != null) {
+                leadership.wantsSpare(from, wish);
             }
         } else if (message instanceof Message.LacksRoom lack) {
             if (leadership != null) {
@@ -151,13 +173,7 @@ final class PeerEvents {
         } else if (message instanceof Message.Goodbye goodbye) {
             goodbye(from, goodbye);
         } else if (message instanceof Message.Transferred transferred) {
-            if (transferred.configuration().configuration().lineage().equals(state.lineage)) { // R12
-                long epoch = transferred.configuration().configuration().epoch();
-                state.grants.released(
-                        from, epoch - 1); // R16, R18: the sender has taken no lease since it proposed this, and follows
-                agent.seen(transferred.configuration());
-                roles.settle();
-            }
+            transferred(from, transferred.configuration());
         } else if (message instanceof Message.LeaseRequest request) {
             leaseRequested(from, request);
         } else if (message instanceof Message.LeaseGranted answer) {
@@ -177,20 +193,54 @@ final class PeerEvents {
         }
     }
 
+    private void transferred(ReplicaId from, VersionedConfiguration stored) {
+        if (stored.configuration().lineage().equals(state.lineage)) { // R12
+            // R16, R18: the sender has taken no lease since it proposed this, and follows
+            state.grants.released(from, stored.configuration().epoch() - 1);
+            agent.seen(stored);
+            roles.settle();
+        }
+    }
+
     private void append(ReplicaId from, Message.Append append) {
-        if (append.epoch() < state.highestEpoch) { // R2
-            if (state.epochIsDurable()) {
-                state.send(from.node(), new Message.Stale(state.highestEpoch));
+        if (follows(from, append.epoch())) {
+            if (state.spare.isReportDue(
+                    state.now, state.options.heartbeatNanos(), append.epoch(), agent.configuration())) {
+                state.send(from.node(), new Message.WantsSpare(append.epoch())); // before the acknowledgement
             }
-            return;
+            following.append(from, append);
+            readIfBehind();
         }
-        roles.adopt(append.epoch());
+    }
+
+    private void prepare(ReplicaId from, Message.Prepare prepare) {
+        if (follows(from, prepare.epoch())) {
+            // R26: a leader that repeats its question may be unable to receive, and must not keep the others waiting
+            if (following.leader() == null && promises.asked(from.node(), prepare)) {
+                following.receiving();
+            }
+            readIfBehind();
+        }
+    }
+
+    /** Adopts the epoch of a leader's message, or refuses it. Returns whether the message counts. */
+    private boolean follows(ReplicaId leader, long epoch) {
+        if (epoch < state.highestEpoch) { // R2
+            if (state.epochIsDurable()) {
+                state.send(leader.node(), new Message.Stale(state.highestEpoch));
+            }
+            return false;
+        }
+        roles.adopt(epoch);
         if (roles.leading() != null) {
-            throw new InvariantViolation("two leaders in epoch " + append.epoch() + ": " + from + " and this replica");
+            throw new InvariantViolation("two leaders in epoch " + epoch + ": " + leader + " and this replica");
         }
-        following.append(from, append);
+        return true;
+    }
+
+    private void readIfBehind() {
         Configuration configuration = agent.configuration();
-        if (configuration != null && configuration.epoch() < append.epoch()) {
+        if (configuration != null && configuration.epoch() < state.highestEpoch) {
             agent.readEvery(state.options.heartbeatNanos());
         }
     }

@@ -84,8 +84,9 @@ final class Preference {
      * could not succeed. It would only load the store and all processors while the replicas wait for the first one.
      *
      * @param gone whether the leader is proven dead, and not only silent
+     * @param lags whether this replica's log lacks committed entries
      */
-    long candidateWait(Configuration configuration, boolean gone) {
+    long candidateWait(Configuration configuration, boolean gone, boolean lags) {
         boolean others = false;
         boolean preferred = false;
         int before = 0;
@@ -105,7 +106,7 @@ final class Preference {
         long timeout = state.options.failureTimeoutNanos();
         boolean betterOff = (isUnwell() || !gone && state.contact.isInMinority(configuration)) && (others || !gone);
         // R15: a replica that has room, or could answer at once, should rather lead
-        boolean letsGoFirst = preferred || others && (state.disk.lacksRoom() || state.applier.isBehind());
+        boolean letsGoFirst = preferred || others && (state.disk.lacksRoom() || state.applier.isBehind() || lags);
         return (letsGoFirst ? timeout / 4 : 0) + (gone ? before * (timeout / TURNS) : 0) + (betterOff ? timeout : 0);
     }
 

@@ -1,21 +1,27 @@
 package dev.handover.replication.protocol;
 
 import dev.handover.Configuration;
+import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.Role;
 import dev.handover.event.HaEvent.TakeOverStep;
+import dev.handover.replication.protocol.GroupView.Answer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the confirmations that a leader needs before it answers: for entries, which are then committed (R5), and for
- * reads (R16). Every member of the in-sync set must confirm, not only a majority.
+ * reads (R16). Every member of the in-sync set must confirm, or all but the spare one. The leader is always among them.
  */
 final class Quorum {
     private record Uncommitted(long lastIndex, long bytes) {}
+
+    /** An in-sync set that the leader wants to propose, and the number of its members that must hold everything. */
+    private record Intent(List<ReplicaId> inSync, int quorum, long untilNanos) {}
 
     private final ReplicaState state;
     private final ConfigurationAgent agent;
@@ -23,12 +29,17 @@ final class Quorum {
     private final ReadConfirmation reads;
     private final Deque<Uncommitted> uncommitted = new ArrayDeque<>();
     private long uncommittedBytes;
-    /** Index of the entry with which this leadership began. */
-    private final long barrierIndex;
+    /** Index of the entry with which this leadership began. Nothing reaches it before it is appended. */
+    private long barrierIndex = Long.MAX_VALUE;
+
+    /** R26: until then, an earlier leader may rely on a lease of another member. */
+    private long promisedNanos = Long.MIN_VALUE;
+
+    private @Nullable Intent intent;
 
     /**
-     * Every in-sync replica holds this leader's barrier. Everything that earlier leaders committed is therefore here,
-     * and they can commit nothing more.
+     * As many members as a commit needs hold this leader's barrier. Everything that earlier leaders committed is
+     * therefore here, and they can commit nothing more.
      */
     private boolean reconciled;
 
@@ -41,12 +52,21 @@ final class Quorum {
     private @Nullable Configuration membersOf;
     private @Nullable Configuration membersProposal;
 
-    Quorum(ReplicaState state, ConfigurationAgent agent, GroupView group, ReadConfirmation reads, long barrierIndex) {
+    Quorum(ReplicaState state, ConfigurationAgent agent, GroupView group, ReadConfirmation reads) {
         this.state = state;
         this.agent = agent;
         this.group = group;
         this.reads = reads;
-        this.barrierIndex = barrierIndex;
+    }
+
+    /** The leader appends its barrier at this index. */
+    void begins(long index) {
+        barrierIndex = index;
+    }
+
+    /** R26: a member has promised, and its grants to earlier leaders end at this time. One member is enough. */
+    void promised(long untilNanos) {
+        promisedNanos = promisedNanos == Long.MIN_VALUE ? untilNanos : Math.min(promisedNanos, untilNanos);
     }
 
     boolean isReconciled() {
@@ -72,7 +92,7 @@ final class Quorum {
     }
 
     /**
-     * R5, R6: returns the other replicas that must hold an entry: the in-sync set, old and new while a change is in
+     * R5, R6: returns the other replicas whose answers count: the in-sync set, old and new while a change is in
      * doubt. Learners that are already counted (R8) are not included.
      */
     Set<ReplicaId> members() {
@@ -82,7 +102,7 @@ final class Quorum {
             membersProposal = proposal;
             members = new TreeSet<>(group.configuration.inSync());
             if (proposal != null) {
-                members.addAll(proposal.inSync()); // R6
+                members.addAll(proposal.inSync());
             }
             members.remove(state.self);
         }
@@ -98,23 +118,77 @@ final class Quorum {
         return agent.isDoubted() && members().isEmpty();
     }
 
+    /** Returns what enough members have answered: of the old and of the new in-sync set while a change is in doubt. */
+    private long reached(Answer answer) {
+        Configuration present = group.configuration;
+        Configuration proposal = agent.proposal();
+        long reached = group.reached(present.inSync(), present.commitQuorum(), answer);
+        if (proposal != null) { // R6
+            reached = Math.min(reached, group.reached(proposal.inSync(), proposal.commitQuorum(), answer));
+        }
+        return reached;
+    }
+
+    /** R16: returns whether no earlier leader can still rely on a lease. */
+    private boolean leasesHaveEnded() {
+        return state.grants.lapsed(state.now, group.configuration.leaseNanos()) && state.now >= promisedNanos;
+    }
+
+    /**
+     * R27: returns whether this in-sync set may be proposed: enough of its members hold everything that is committed,
+     * and the barrier. Until they do, commits wait for them, as long as the caller continues to ask. Otherwise the
+     * commit index could stay ahead of them for ever.
+     */
+    boolean mayChangeTo(List<ReplicaId> inSync, int spare) {
+        Configuration present = group.configuration;
+        if (!present.commitsWithoutOne() && present.inSync().containsAll(inSync)) {
+            return true; // each member holds everything
+        }
+        if (!reconciled && !leasesHaveEnded()) { // R27: the member that has granted a lease may be left out
+            return false;
+        }
+        int quorum = present.commitQuorum(inSync.size(), spare);
+        long held = Math.min(state.log.durableIndex(), group.reached(inSync, quorum, Answer.INDEX));
+        boolean enough = held >= Math.max(state.commitIndex, barrierIndex); // R27
+        intent = enough ? null : new Intent(inSync, quorum, state.now + 2 * state.options.heartbeatNanos());
+        return enough;
+    }
+
+    /** Returns whether commits need the member on this node even if all others answer. */
+    boolean needs(NodeId node) {
+        Configuration proposal = agent.proposal();
+        return needs(group.configuration, node) || proposal != null && needs(proposal, node);
+    }
+
+    private static boolean needs(Configuration configuration, NodeId node) {
+        return !configuration.commitsWithoutOne()
+                && configuration.inSync().stream()
+                        .anyMatch(member -> member.node().equals(node));
+    }
+
+    /** Returns whether commits wait for members of an in-sync set that is not proposed yet. */
+    boolean hasIntent() {
+        return intent != null;
+    }
+
     void advance() {
         if (awaitsStore()) {
             return;
         }
-        long held = state.log.durableIndex();
-        for (ReplicaId id : members()) {
-            FollowerProgress follower = group.followers.get(id);
-            held = Math.min(held, follower == null ? 0 : follower.match);
-        }
+        long held = Math.min(state.log.durableIndex(), reached(Answer.INDEX));
         if (held < barrierIndex) { // R5
             return;
         }
-        // R16: an earlier leader may still rely on this one's grant
-        if (!reconciled && !state.grants.lapsed(state.now, group.configuration.leaseNanos())) {
+        if (!reconciled && !leasesHaveEnded()) { // R16
             return;
         }
         reconciled = true;
+        Intent wanted = intent;
+        if (wanted != null && state.now >= wanted.untilNanos) {
+            intent = null;
+        } else if (wanted != null) {
+            held = Math.min(held, group.reached(wanted.inSync, wanted.quorum, Answer.INDEX)); // R27
+        }
         for (FollowerProgress follower : group.followers.values()) {
             if (follower.counted) {
                 held = Math.min(held, follower.match); // R8
@@ -152,16 +226,12 @@ final class Quorum {
         }
     }
 
-    /** R16: every other member must have answered, in this epoch, to a message that was sent after the read arrived. */
+    /** R16: enough members must have answered, in this epoch, to a message that was sent after the read arrived. */
     void confirmReads() {
         if (!reads.unconfirmed() || awaitsStore()) {
             return;
         }
-        long confirmed = Long.MAX_VALUE;
-        for (ReplicaId id : members()) { // R16: all of them, old and new while in doubt
-            FollowerProgress follower = group.followers.get(id);
-            confirmed = Math.min(confirmed, follower == null ? 0 : follower.ackedRound);
-        }
+        long confirmed = reached(Answer.ROUND);
         reads.confirm(confirmed);
     }
 }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Confirms the linearizable reads of a leader (R16), like ReadIndex in D. Ongaro, "Consensus: Bridging Theory and
- * Practice", section 6.4. A read that arrives starts a round. When every other member has answered a message of that
+ * Practice", section 6.4. A read that arrives starts a round. When enough members have answered a message of that
  * round or a later one, no other replica can have led when the read arrived. The commit index of that moment is
  * therefore recent enough.
  */

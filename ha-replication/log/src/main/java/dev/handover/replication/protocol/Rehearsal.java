@@ -50,14 +50,16 @@ public final class Rehearsal {
     private int reads;
     private int steps;
 
-    private Rehearsal(ProtocolOptions options) {
+    private Rehearsal(ProtocolOptions options, int spare) {
         tickNanos = Math.max(1, options.heartbeatNanos() / 4);
         List<ReplicaId> all = List.of(replica("a"), replica("b"), replica("c"));
         stored = new VersionedConfiguration(
-                new Configuration(LINEAGE, 1, all.get(0), all, 1, 1, new UUID(2, 0), "rehearsal"), 0);
+                new Configuration(LINEAGE, 1, all.get(0), all, 1, 1, new UUID(2, 0), "rehearsal").withSpare(spare), 0);
         for (ReplicaId id : all) {
             RecoveredReplica recovered = new RecoveredReplica(LINEAGE, 1, 2, 0, List.of(), 0);
-            players.add(new Player(id, new ReplicaProtocol(options, id, recovered, () -> new UUID(3, ++ids))));
+            ReplicaProtocol core = new ReplicaProtocol(options, id, recovered, () -> new UUID(3, ++ids));
+            core.spare().set(spare == 0 ? SpareSetting.Wish.NEVER : SpareSetting.Wish.ALWAYS);
+            players.add(new Player(id, core));
         }
     }
 
@@ -82,7 +84,12 @@ public final class Rehearsal {
      * @throws IllegalStateException if the rehearsal does not reach its end, which would be a defect
      */
     public static long takeOver(ProtocolOptions options) {
-        return new Rehearsal(playable(options)).play();
+        return takeOver(options, 0);
+    }
+
+    /** Does the same as {@link #takeOver(ProtocolOptions)} with this number of spare members (R26). */
+    public static long takeOver(ProtocolOptions options, int spare) {
+        return new Rehearsal(playable(options), spare).play();
     }
 
     private long play() {

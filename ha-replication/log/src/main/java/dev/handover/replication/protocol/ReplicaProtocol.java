@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ public final class ReplicaProtocol {
     private final FailoverCandidate failover;
     private final RoleChanges roles;
     private final Startup startup;
+    private final Promises promises;
     private final PeerEvents peers;
     private final TransferTriggers transferTriggers;
     private final OrderlyStop stop;
@@ -48,7 +50,8 @@ public final class ReplicaProtocol {
         failover = new FailoverCandidate(state, agent, following);
         roles = new RoleChanges(state, agent, following, transfer, failover);
         startup = new Startup(state, agent, roles, recovered.bootCounter());
-        peers = new PeerEvents(state, agent, following, failover, roles, quiescence);
+        promises = new Promises(state, agent);
+        peers = new PeerEvents(state, agent, following, failover, roles, quiescence, promises);
         transferTriggers = new TransferTriggers(state, transfer);
         stop = new OrderlyStop(state, agent, following, roles, transferTriggers);
     }
@@ -68,6 +71,11 @@ public final class ReplicaProtocol {
      */
     public void watchesApplier() {
         state.applier.watch();
+    }
+
+    /** Returns this replica's setting for commits without the slowest member (R28), which the shell may change. */
+    public SpareSetting spare() {
+        return state.spare;
     }
 
     /**
@@ -158,8 +166,8 @@ public final class ReplicaProtocol {
     }
 
     /**
-     * Returns whether new commands should wait a moment before they are proposed, so that another replica can become a
-     * copy (R24). They never wait longer than one failure timeout.
+     * Returns whether new commands should wait a moment before they are proposed, so that another replica can catch up
+     * (R24), or this one can complete its log (R26). They never wait longer than one failure timeout.
      */
     public boolean asksToWait() {
         Leadership leading = roles.leading();
@@ -201,6 +209,25 @@ public final class ReplicaProtocol {
     /** Returns the index up to which everything is known to be committed. */
     public long commitIndex() {
         return state.commitIndex;
+    }
+
+    /**
+     * Returns how much of what is committed each member is known to hold durably, this leader included. Empty if this
+     * replica does not lead, or each member holds all of it.
+     */
+    public Map<ReplicaId, Long> heldByMembers() {
+        Leadership leading = roles.leading();
+        if (leading == null || !leading.configuration().commitsWithoutOne()) {
+            return Map.of();
+        }
+        Map<ReplicaId, Long> held = new TreeMap<>();
+        held.put(state.self, state.commitIndex);
+        for (FollowerStatus follower : leading.followerStatus()) {
+            if (follower.inSync()) {
+                held.put(follower.id(), Math.min(follower.durableIndex(), state.commitIndex));
+            }
+        }
+        return held;
     }
 
     /** Returns the epoch of the entry at {@link #commitIndex}. */
@@ -425,8 +452,13 @@ public final class ReplicaProtocol {
 
     private void fetched(Event.Fetched fetched) {
         Leadership leading = roles.leading();
-        if (!state.apply.fetched(fetched) && leading != null) {
+        if (state.apply.fetched(fetched)) {
+            return;
+        }
+        if (leading != null) {
             leading.fetched(fetched);
+        } else {
+            promises.fetched(fetched);
         }
     }
 
@@ -437,15 +469,20 @@ public final class ReplicaProtocol {
             leading.persisted();
         } else {
             following.persisted();
+            promises.persisted();
         }
     }
 
     private void snapshotReceived(Event.SnapshotReceived received) {
         Configuration configuration = configuration();
-        boolean inSync = configuration != null
-                && configuration.epoch() == state.highestEpoch
-                && configuration.isInSync(state.self);
-        if (state.snapshots.received(received, inSync) && roles.leading() == null) {
+        Leadership leading = roles.leading();
+        boolean complete = leading != null
+                ? !leading.isRecovering()
+                : configuration != null
+                        && configuration.epoch() == state.highestEpoch
+                        && configuration.isInSync(state.self)
+                        && !configuration.commitsWithoutOne(); // R26: a spare member may be far behind
+        if (state.snapshots.received(received, complete) && leading == null) {
             following.installed(received.position().index());
         }
     }

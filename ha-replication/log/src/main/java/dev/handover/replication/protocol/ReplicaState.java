@@ -30,6 +30,7 @@ final class ReplicaState {
     final PeerContact contact;
     final OwnApplier applier;
     final ReadinessReports readiness;
+    final SpareSetting spare = new SpareSetting();
     /** Nodes to which a connection is established. */
     final Set<NodeId> connected = new TreeSet<>();
     /** The replica that was last heard from each node, on its current connection. */
@@ -138,7 +139,8 @@ final class ReplicaState {
                 ids.get(),
                 "feature level " + base.featureLevel() + " to " + featureLevel,
                 base.leaseNanos(),
-                base.removed());
+                base.removed(),
+                base.spare());
     }
 
     /** Returns the next configuration of a leader or candidate, in which the leader and the in-sync set may differ. */
@@ -153,6 +155,7 @@ final class ReplicaState {
                 ids.get(),
                 why,
                 base.leaseNanos(),
-                base.removed());
+                base.removed(),
+                base.spare());
     }
 }

@@ -51,11 +51,11 @@ final class SnapshotKeeping {
      * Handles a snapshot from a leader. It contains only what was committed, so it is valid in whatever epoch it
      * arrives. R2 was observed before it was made durable.
      *
-     * @param inSync whether this replica is known to be in the in-sync set of the adopted epoch
+     * @param complete whether this replica is known to hold everything that is committed
      * @return whether everything up to the snapshot is now here, in the log or in the snapshot, and was not known
      *     to be committed before
      */
-    boolean received(Event.SnapshotReceived received, boolean inSync) {
+    boolean received(Event.SnapshotReceived received, boolean complete) {
         SnapshotPosition position = received.position();
         if (!received.lineage().equals(state.lineage)) { // R12
             throw new InvariantViolation(
@@ -68,7 +68,7 @@ final class SnapshotKeeping {
             state.advanceCommit(position.index());
             return true;
         }
-        if (inSync) { // I3: a member of the in-sync set holds everything that is committed
+        if (complete) { // I3
             throw new InvariantViolation("a snapshot at " + position.index() + " of epoch " + position.epoch()
                     + " contradicts the log of a member of the in-sync set, which ends at " + state.log.lastIndex()
                     + " and has epoch " + state.log.epochAt(position.index()) + " there");

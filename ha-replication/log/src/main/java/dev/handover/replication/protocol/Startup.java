@@ -109,7 +109,7 @@ final class Startup {
         agent.propose(
                 ConfigurationStore.NOT_EXISTING,
                 new Configuration(
-                        state.ids.get(),
+                        state.spare.lineageOfNewGroup(state.ids.get()),
                         1,
                         state.self,
                         List.of(state.self),

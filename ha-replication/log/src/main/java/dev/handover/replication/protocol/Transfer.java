@@ -14,13 +14,12 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  * <li>The leader waits until the target holds what the log contained when the transfer was requested.
  * <li>It proposes the target as leader of the next epoch, with the same in-sync set, but without itself if its disk
- *   makes no progress.
+ *   makes no progress and commits would wait for it.
  * <li>It continues to serve until it <em>learns</em> that the proposal is stored.
  * <li>It informs all replicas at once, after everything that it has sent before, and follows.
  * </ol>
  *
- * <p>Every member of the in-sync set has everything that is committed. The target may therefore begin to lead before
- * the old leader knows, exactly as in a failover (R9). Neither the compare-and-set nor a doubt about its outcome
+ * <p>The target may begin to lead before the old leader knows, exactly as in a failover (R9, R26). Neither the compare-and-set nor a doubt about its outcome
  * interrupts the service.
  *
  * <p>The object outlives the leadership: the old leader also reports when the new one serves, so that the pause is
@@ -220,11 +219,14 @@ final class Transfer {
 
     /**
      * R7: omits this replica if its disk makes no progress. The new leader would otherwise wait for that disk, and then
-     * remove the replica.
+     * remove the replica. With a spare member it does not wait, and the in-sync set must stay whole (R26): this proposal
+     * may be dropped in doubt and stored later.
      */
     private List<ReplicaId> remaining(Configuration configuration) {
         List<ReplicaId> inSync = configuration.inSync();
-        return state.disk.standsStill() && inSync.size() > configuration.minInSync()
+        return state.disk.standsStill()
+                        && !configuration.commitsWithoutOne()
+                        && inSync.size() > configuration.minInSync()
                 ? inSync.stream().filter(member -> !member.equals(state.self)).toList()
                 : inSync;
     }

@@ -1,22 +1,27 @@
 package dev.handover.replication.recovery;
 
 import dev.handover.GroupId;
+import dev.handover.NodeId;
+import dev.handover.ReplicaId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.StoreRefusedException;
 import dev.handover.coordination.VersionedRecord;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /**
  * A committed entry of a group, as its leader has recorded it in the configuration store. Every replica of the in-sync
- * set holds it. It is stored in the record {@code committed:GROUP}, about once a second while the group is written to:
+ * set holds it, unless commits do not wait for the slowest one. It is stored in the record {@code committed:GROUP}, about once a second while the group is written to:
  *
  * <pre>
  * format=1
@@ -25,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
  * index=1234              the entry
  * epoch=6
  * at=2026-12-01T10:15:02Z when the leader noted it
+ * held=a/91aa…:1234,…     only if commits do not wait for the slowest replica: how much each one holds
  * address=orders-1:7101   where the leader listens
  * </pre>
  *
@@ -36,10 +42,28 @@ import java.util.concurrent.CompletableFuture;
  * @param epoch epoch of the entry
  * @param at when the leader noted it, by its clock
  * @param address host and port at which the leader listens for other nodes; empty if that is not known
+ * @param held the committed index that each in-sync replica had acknowledged; empty if all had acknowledged {@code index}
  */
 public record CommittedPosition(
-        UUID lineage, long configurationEpoch, long index, long epoch, Instant at, String address) {
+        UUID lineage,
+        long configurationEpoch,
+        long index,
+        long epoch,
+        Instant at,
+        String address,
+        Map<ReplicaId, Long> held) {
     private static final String FORMAT = "format=1";
+
+    /** Copies the map. */
+    public CommittedPosition {
+        held = Collections.unmodifiableMap(new TreeMap<>(held));
+    }
+
+    /** Creates a position that all in-sync replicas hold. */
+    public CommittedPosition(
+            UUID lineage, long configurationEpoch, long index, long epoch, Instant at, String address) {
+        this(lineage, configurationEpoch, index, epoch, at, address, Map.of());
+    }
 
     /** Creates a position of a leader whose address is not known. */
     public CommittedPosition(UUID lineage, long configurationEpoch, long index, long epoch, Instant at) {
@@ -82,9 +106,27 @@ public record CommittedPosition(
                 "configuration=" + configurationEpoch,
                 "index=" + index,
                 "epoch=" + epoch,
-                "at=" + at,
+                "at=" + at + (held.isEmpty() ? "" : "\nheld=" + heldText()),
                 address.isEmpty() ? "" : "address=" + address + "\n");
         return String.join("\n", lines).getBytes(StandardCharsets.US_ASCII);
+    }
+
+    private String heldText() {
+        return held.entrySet().stream()
+                .map(one -> one.getKey().node() + "/" + one.getKey().logId() + ":" + one.getValue())
+                .collect(Collectors.joining(","));
+    }
+
+    private static Map<ReplicaId, Long> held(String text) {
+        Map<ReplicaId, Long> held = new TreeMap<>();
+        for (String one : text.isEmpty() ? new String[0] : text.split(",", -1)) {
+            String[] parts = one.split("[/:]", -1);
+            if (parts.length != 3) {
+                throw new IllegalArgumentException("'" + one + "' is not node/logId:index");
+            }
+            held.put(new ReplicaId(NodeId.of(parts[0]), UUID.fromString(parts[1])), Long.parseLong(parts[2]));
+        }
+        return held;
     }
 
     /**
@@ -111,7 +153,8 @@ public record CommittedPosition(
                     Long.parseLong(value(values, "index")),
                     Long.parseLong(value(values, "epoch")),
                     Instant.parse(value(values, "at")),
-                    values.getOrDefault("address", ""));
+                    values.getOrDefault("address", ""),
+                    held(values.getOrDefault("held", "")));
         } catch (RuntimeException e) {
             throw new StoreRefusedException(
                     "the record '" + recordName(group)

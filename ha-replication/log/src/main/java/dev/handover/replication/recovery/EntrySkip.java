@@ -102,7 +102,8 @@ public final class EntrySkip {
                 UUID.randomUUID(),
                 Configuration.SKIPPED_ENTRY + " at index " + index + " of epoch " + epoch + ", by an operator",
                 base.leaseNanos(),
-                base.removed());
+                base.removed(),
+                base.spare());
         CasOutcome outcome = answer(store.compareAndSet(group, found.version(), next));
         if (outcome instanceof CasOutcome.Applied) {
             return next;

@@ -9,6 +9,7 @@ import dev.handover.coordination.Member;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.replication.protocol.FeatureLevels;
 import dev.handover.replication.protocol.RebuildAdvice;
+import dev.handover.replication.protocol.SpareSetting;
 import dev.handover.replication.storage.OfflineLog;
 import java.io.Closeable;
 import java.io.IOException;
@@ -16,8 +17,11 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -34,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ForcedRecovery implements Closeable {
     private final OfflineLog log;
+    /** The copies that were named and are in the in-sync set, if one of them alone may lack committed entries. */
+    private final Set<ReplicaId> inSyncCopies = new TreeSet<>();
+
     private final ConfigurationStore store;
     private final Duration timeout;
     private final @Nullable VersionedConfiguration found;
@@ -187,9 +194,7 @@ public final class ForcedRecovery implements Closeable {
                     && found != null
                     && found.configuration().isInSync(other.replica())
                     && found.configuration().epoch() >= other.highestEpoch()) {
-                throw new RecoveryRefusedException(other.replica() + " in " + other.directory()
-                        + " is in the in-sync set: it has everything that was acknowledged. Start its node;"
-                        + " it takes over by itself");
+                checkNotEnough(found.configuration(), other);
             }
             if (other.awaitsSnapshot()) {
                 throw new RecoveryRefusedException(
@@ -206,6 +211,24 @@ public final class ForcedRecovery implements Closeable {
                         + log.lastIndex()
                         + " of epoch " + log.lastEpoch() + ": recover that one");
             }
+        }
+    }
+
+    /** Refuses if the group can continue without loss, because this other in-sync copy exists. */
+    private void checkNotEnough(Configuration configuration, OfflineLog other) throws RecoveryRefusedException {
+        if (!configuration.commitsWithoutOne()) {
+            throw new RecoveryRefusedException(other.replica() + " in " + other.directory()
+                    + " is in the in-sync set: it has everything that was acknowledged. Start its node;"
+                    + " it takes over by itself");
+        }
+        inSyncCopies.add(other.replica());
+        if (configuration.isInSync(log.replica())) {
+            inSyncCopies.add(log.replica());
+        }
+        if (inSyncCopies.size() > 1) {
+            throw new RecoveryRefusedException(inSyncCopies
+                    + " are in the in-sync set: together they have everything that was acknowledged. Start their"
+                    + " nodes; one of them takes over by itself");
         }
     }
 
@@ -243,7 +266,10 @@ public final class ForcedRecovery implements Closeable {
                     + ", this replica has seen epoch " + log.highestEpoch()
                     + ": the store was rolled back. Restore its newest state; if that is lost, add --store-was-lost");
         }
-        if (!restored && configuration.isInSync(log.replica()) && configuration.epoch() >= log.highestEpoch()) {
+        if (!restored
+                && configuration.isInSync(log.replica())
+                && !configuration.commitsWithoutOne() // otherwise it cannot take over alone (R26)
+                && configuration.epoch() >= log.highestEpoch()) {
             throw new RecoveryRefusedException(log.replica() + " is in the in-sync set " + configuration.inSync()
                     + ": it has everything that was acknowledged, so there is nothing to recover, or the recovery is"
                     + " already done."
@@ -335,8 +361,11 @@ public final class ForcedRecovery implements Closeable {
             return end + "; the configuration was lost, so it is unknown what other replicas acknowledged after it";
         }
         Configuration configuration = found.configuration();
-        return end + "; what " + configuration.inSync() + " acknowledged after it, up to epoch " + configuration.epoch()
-                + ", is lost";
+        List<ReplicaId> others = new ArrayList<>(configuration.inSync());
+        if (configuration.commitsWithoutOne()) {
+            others.remove(log.replica());
+        }
+        return end + "; what " + others + " acknowledged after it, up to epoch " + configuration.epoch() + ", is lost";
     }
 
     /**
@@ -365,7 +394,7 @@ public final class ForcedRecovery implements Closeable {
     private Configuration store() throws IOException, RecoveryRefusedException {
         Configuration base = found == null ? null : found.configuration();
         Configuration next = new Configuration(
-                UUID.randomUUID(),
+                SpareSetting.lineageAfter(log.lineage(), UUID.randomUUID()),
                 Math.max(base == null ? 0 : base.epoch(), log.highestEpoch()) + 1,
                 log.replica(),
                 List.of(log.replica()),

@@ -65,6 +65,7 @@ public final class MovedGroup {
                 nonce,
                 reason,
                 source.leaseNanos(),
-                source.removed());
+                source.removed(),
+                source.spare());
     }
 }

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record GroupRecord(@Nullable VersionedConfiguration stored, Map<ReplicaId, Boot> boots) {
     private static final int FORMAT = 1;
+    /** The same, with the number of spare members after the configuration. Written only if that is not 0. */
+    private static final int WITH_SPARE = 2;
+
     private static final String PREFIX = "g/";
     /** Records of replicas that are not in sync; more of them belong to containers without a lasting disk. */
     private static final int MOST_BOOTS = 500;
@@ -151,10 +154,14 @@ public record GroupRecord(@Nullable VersionedConfiguration stored, Map<ReplicaId
     // ---- bytes
 
     byte[] toBytes() {
-        ByteWriter out = new ByteWriter().u8(FORMAT).bool(stored != null);
+        int spare = stored == null ? 0 : stored.configuration().spare();
+        ByteWriter out = new ByteWriter().u8(spare == 0 ? FORMAT : WITH_SPARE).bool(stored != null);
         if (stored != null) {
             out.i32(stored.version());
             write(stored.configuration(), out);
+            if (spare != 0) {
+                out.i32(spare);
+            }
         }
         out.i32(boots.size());
         boots.forEach((replica, boot) -> {
@@ -172,14 +179,16 @@ public record GroupRecord(@Nullable VersionedConfiguration stored, Map<ReplicaId
     static GroupRecord of(byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
         int format = in.u8("format");
-        if (format != FORMAT) {
+        if (format != FORMAT && format != WITH_SPARE) {
             throw new IllegalArgumentException("the group's register has format " + format
-                    + ", and this release knows format " + FORMAT + "; start a later release");
+                    + ", and this release knows formats up to " + WITH_SPARE + "; start a later release");
         }
         VersionedConfiguration stored = null;
         if (in.bool("present")) {
             int version = in.i32("version");
-            stored = new VersionedConfiguration(configuration(in), version);
+            Configuration configuration = configuration(in);
+            stored = new VersionedConfiguration(
+                    format == WITH_SPARE ? configuration.withSpare(in.i32("spare")) : configuration, version);
         }
         Map<ReplicaId, Boot> boots = new LinkedHashMap<>();
         int count = in.count("boots", 4 + 16 + 8 + 8 + 16);

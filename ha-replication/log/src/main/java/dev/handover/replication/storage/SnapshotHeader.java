@@ -41,11 +41,11 @@ final class SnapshotHeader {
 
     /**
      * Reduces a configuration to what fits into a header. Its reason, which is for people, is shortened, and the
-     * removed nodes are left out, because the configuration store has them.
+     * removed nodes and the spare member are left out, because the configuration store has them.
      */
     static @Nullable Configuration fitting(@Nullable Configuration given) {
         if (given == null
-                || given.reason().length() <= MAX_REASON && given.removed().isEmpty()) {
+                || given.reason().length() <= MAX_REASON && given.removed().isEmpty() && given.spare() == 0) {
             return given;
         }
         return new Configuration(

@@ -335,6 +335,11 @@ public final class VoterStore implements ConfigurationStore {
     }
 
     @Override
+    public boolean keepsSpare() {
+        return true;
+    }
+
+    @Override
     public Membership membership() {
         return members;
     }

@@ -87,6 +87,10 @@ final class ChainLog {
         return found;
     }
 
+    long lastEpoch() {
+        return entries.isEmpty() ? 0 : entries.get(entries.size() - 1).epoch();
+    }
+
     /** The hash of all. */
     long lastChain() {
         return chainAt(lastIndex());

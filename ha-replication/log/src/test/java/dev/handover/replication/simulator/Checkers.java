@@ -11,7 +11,9 @@ import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.SnapshotPosition;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Watches every step, and hands what has changed to those who check it. */
 final class Checkers {
@@ -24,11 +26,13 @@ final class Checkers {
         long epoch;
         /** What the others have acknowledged to it in that epoch. */
         final Map<ReplicaId, Long> acknowledged = new TreeMap<>();
+        /** The replicas that have reported to this process that they want a spare member. */
+        final Set<ReplicaId> wantSpare = new TreeSet<>();
         /** What it has proposed in that epoch; null if nothing. */
         Configuration proposed;
         /** Entry that its leadership began with; 0 if it does not lead. */
         long barrierIndex;
-        /** Everybody in sync was known to hold that entry, once. */
+        /** As many members as a commit needs were known to hold that entry, once. */
         boolean barrierHeld;
 
         /** End of its log when it was asked for a transfer (R18). */
@@ -80,6 +84,8 @@ final class Checkers {
             if (ack.epoch() == process.epoch) {
                 process.acknowledged.merge(received.from(), ack.durableIndex(), Math::max);
             }
+        } else if (event instanceof Event.Received received && received.message() instanceof Message.WantsSpare) {
+            observed[replica.index()].wantSpare.add(received.from());
         }
     }
 
@@ -98,7 +104,7 @@ final class Checkers {
             process.barrierIndex = 0;
             process.barrierHeld = false;
         } else if (process.barrierIndex > 0 && !process.barrierHeld) {
-            process.barrierHeld = configurations.everybodyHolds(process, process.barrierIndex);
+            process.barrierHeld = configurations.enoughHold(process, process.barrierIndex);
         }
         long commitIndex = replica.core().commitIndex();
         if (commitIndex != process.commitIndex) {
@@ -145,7 +151,10 @@ final class Checkers {
                     "R20",
                     replica.node() + " supports level " + replica.release().featureLevel() + " and got " + entry);
             logs.appended(replica, entry);
-            if (entry.kind() == LogEntry.Kind.BARRIER && replica.core().role().leads()) {
+            if (entry.kind() == LogEntry.Kind.BARRIER
+                    && replica.core().role().leads()
+                    && entry.epoch() == replica.core().epoch()) {
+                commits.barrier(replica, entry);
                 process.barrierIndex = entry.index();
             }
         }

@@ -6,13 +6,15 @@ import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.SnapshotPosition;
 import java.util.Arrays;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.List;
 
 /**
  * I3: there is one history of what anybody ever considered committed, and every member of the newest in-sync set has all of it durable. I4: nothing of it is cut
  * that was committed in an epoch up to that of the append, and nothing at all on a member of the newest in-sync set. I6: commits rest on
  * acknowledgements, in the exact epoch, of the whole in-sync set, old and new while a change is in doubt.
+ *
+ * <p>With a spare member, a commit may lack one acknowledgement, and of any two members the one with the more recent log
+ * has everything.
  */
 final class CommitChecker {
     private final Simulation sim;
@@ -46,7 +48,7 @@ final class CommitChecker {
                 index <= replica.log().lastIndex(),
                 "I9",
                 replica.node() + " commits " + index + " behind its log's end");
-        if (replica.core().role().leads() || process.barrierIndex > 0) {
+        if (process.barrierIndex > 0) {
             restsOnAcknowledgements(process, index);
             extend(process, index);
         } else {
@@ -70,17 +72,48 @@ final class CommitChecker {
                 configuration.inSync().size() >= configuration.minInSync(),
                 "I6",
                 who + " with too few in sync: " + configuration);
-        Set<ReplicaId> needed = new TreeSet<>(configuration.inSync());
-        if (process.proposed != null) {
-            needed.addAll(process.proposed.inSync());
-        }
-        for (ReplicaId member : needed) {
-            long held = member.equals(replica.id())
-                    ? replica.disk().log().lastIndex()
-                    : process.acknowledged.getOrDefault(member, 0L);
+        SimFailure.unless(replica.disk().log().lastIndex() >= index, "I6", who + ", which is not on its disk");
+        for (Configuration needed :
+                process.proposed == null ? List.of(configuration) : List.of(configuration, process.proposed)) {
             SimFailure.unless(
-                    held >= index, "I6", who + ", but " + member + " has only acknowledged " + held + " of " + needed);
+                    holders(process, needed, index) >= quorum(needed),
+                    "I6",
+                    () -> who + ", but has only " + process.acknowledged + " for " + needed);
         }
+    }
+
+    /** Number of members that a commit needs. Not taken from the code that is checked. */
+    static int quorum(Configuration configuration) {
+        int size = configuration.inSync().size();
+        return configuration.spare() == 1 && size >= 3 && size > configuration.minInSync() ? size - 1 : size;
+    }
+
+    private static boolean hasSpare(Configuration configuration) {
+        return quorum(configuration) < configuration.inSync().size();
+    }
+
+    /** Number of members that hold the index, as far as the leader's disk and acknowledgements tell. */
+    static int holders(Checkers.Observed leader, Configuration configuration, long index) {
+        int holders = 0;
+        for (ReplicaId member : configuration.inSync()) {
+            long held = member.equals(leader.replica.id())
+                    ? leader.replica.disk().log().lastIndex()
+                    : leader.acknowledged.getOrDefault(member, 0L);
+            holders += held >= index ? 1 : 0;
+        }
+        return holders;
+    }
+
+    /** I3: a leader appends its barrier behind everything that was committed in earlier epochs. */
+    void barrier(SimReplica leader, LogEntry barrier) {
+        long earlier = lastIndex;
+        while (earlier > 0 && epochs[(int) earlier] > barrier.epoch()) {
+            earlier--;
+        }
+        SimFailure.unless(
+                earlier == 0 || barrier.index() > earlier && leader.log().chainAt(earlier) == chain[(int) earlier],
+                "I3",
+                leader.node() + " appends " + barrier + " to a log that lacks what is committed up to " + earlier);
     }
 
     private void extend(Checkers.Observed process, long index) {
@@ -140,6 +173,7 @@ final class CommitChecker {
         SimFailure.unless(
                 replica.disk().isRolledBack()
                         || newest == null
+                        || hasSpare(newest.configuration())
                         || !newest.configuration().isInSync(replica.id()),
                 "I4",
                 replica.node() + " drops its log for the snapshot at " + position + ", and is in sync");
@@ -151,25 +185,55 @@ final class CommitChecker {
 
     private void holdsEverything(SimReplica replica, VersionedConfiguration newest) {
         SimDisk disk = replica.disk();
-        if (newest == null
-                || lastIndex == 0
-                || replica.id() == null
-                || disk.isRolledBack()
-                || !disk.logId().equals(replica.id().logId())
-                || !newest.configuration().isInSync(replica.id())) {
+        if (newest == null || lastIndex == 0 || !isMember(replica, newest.configuration())) {
+            return;
+        }
+        if (hasSpare(newest.configuration())) {
+            for (SimReplica other : sim.replicas) {
+                if (other != replica && isMember(other, newest.configuration())) {
+                    moreRecentHoldsEverything(replica, other);
+                }
+            }
             return;
         }
         SimFailure.unless(
-                disk.log().lastIndex() >= lastIndex && disk.log().chainAt(lastIndex) == chain[(int) lastIndex],
+                isComplete(disk.log()),
                 "I3",
                 replica.node() + " is in sync in epoch "
                         + newest.configuration().epoch() + ", but what is committed up to " + lastIndex
                         + " is not all on its disk, which ends at " + disk.log().lastIndex());
     }
 
+    private static boolean isMember(SimReplica replica, Configuration configuration) {
+        return replica.id() != null
+                && !replica.disk().isRolledBack()
+                && replica.disk().logId().equals(replica.id().logId())
+                && configuration.isInSync(replica.id());
+    }
+
+    private boolean isComplete(ChainLog log) {
+        return log.lastIndex() >= lastIndex && log.chainAt(lastIndex) == chain[(int) lastIndex];
+    }
+
+    private void moreRecentHoldsEverything(SimReplica one, SimReplica other) {
+        ChainLog first = one.disk().log();
+        ChainLog second = other.disk().log();
+        boolean firstIsMoreRecent = first.lastEpoch() != second.lastEpoch()
+                ? first.lastEpoch() > second.lastEpoch()
+                : first.lastIndex() > second.lastIndex();
+        SimFailure.unless(
+                isComplete(firstIsMoreRecent ? first : second),
+                "I3",
+                () -> one.node() + " and " + other.node() + " are in sync, but what is committed up to " + lastIndex
+                        + " is not all in the more recent of their logs, which end at " + first.lastIndex() + "@"
+                        + first.lastEpoch() + " and " + second.lastIndex() + "@" + second.lastEpoch());
+    }
+
     void truncating(SimReplica replica, long epoch, long fromIndex) {
         VersionedConfiguration newest = sim.register.newest();
-        boolean inSync = newest != null && newest.configuration().isInSync(replica.id());
+        boolean inSync = newest != null
+                && !hasSpare(newest.configuration())
+                && newest.configuration().isInSync(replica.id());
         ChainLog log = replica.log();
         for (long i = fromIndex; i <= Math.min(log.lastIndex(), lastIndex); i++) {
             if (log.chainAt(i) == chain[(int) i]) {

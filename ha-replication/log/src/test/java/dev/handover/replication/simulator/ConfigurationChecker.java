@@ -56,7 +56,22 @@ final class ConfigurationChecker {
             return;
         }
         members(replica, base, next, who);
-        if (!next.leader().equals(replica.id())) {
+        if (next.spare() > base.spare()) {
+            SimFailure.unless(
+                    next.inSync().stream().allMatch(one -> one.equals(replica.id()) || process.wantSpare.contains(one)),
+                    "R28",
+                    who + ", but only " + process.wantSpare + " want a spare member");
+        }
+        if (base.commitsWithoutOne()
+                && (process.barrierIndex == 0 || !next.leader().equals(replica.id()))) {
+            SimFailure.unless(
+                    next.inSync().equals(base.inSync()) && next.spare() == base.spare(),
+                    "R26",
+                    who + ", whose leader may lack committed entries, with another in-sync set than " + base);
+        }
+        if (base.commitsWithoutOne() && process.barrierIndex == 0) {
+            SimFailure.unless(base.isInSync(replica.id()), "R13", who + ", but is not in sync: " + base);
+        } else if (!next.leader().equals(replica.id())) {
             transferring(process, base, next);
         } else if (replica.leads()) {
             boolean expands = !base.inSync().containsAll(next.inSync());
@@ -132,16 +147,11 @@ final class ConfigurationChecker {
     }
 
     /** As far as acknowledgements in the present epoch tell. */
-    boolean everybodyHolds(Checkers.Observed process, long index) {
+    boolean enoughHold(Checkers.Observed process, long index) {
         Configuration configuration = sim.register.ofEpoch(process.epoch);
         if (configuration == null || process.replica.disk().log().lastIndex() < index) {
             return false;
         }
-        for (ReplicaId member : configuration.inSync()) {
-            if (!member.equals(process.replica.id()) && process.acknowledged.getOrDefault(member, 0L) < index) {
-                return false;
-            }
-        }
-        return true;
+        return CommitChecker.holders(process, configuration, index) >= CommitChecker.quorum(configuration);
     }
 }

@@ -29,6 +29,9 @@ final class FenceChecker {
         } else if (message instanceof Message.Mismatch mismatch) {
             trusted(process.replica, "answers");
             inEpoch(process, mismatch.epoch(), "answers");
+        } else if (message instanceof Message.Promise promise) {
+            trusted(process.replica, "promises");
+            inEpoch(process, promise.epoch(), "promises");
         } else if (message instanceof Message.Stale stale) {
             inEpoch(process, stale.epoch(), "answers");
         } else if (message instanceof Message.Transferred transferred) {

@@ -49,6 +49,14 @@ final class SimCounts {
         LEVEL_RAISED,
         /** R24: a leader without another copy asked clients to wait. */
         PACED,
+        /** R26: a new leader got entries from another member. */
+        TAIL_RECOVERED,
+        /** R26: a new leader proposed another one, because it lacked compacted entries. */
+        GAVE_WAY,
+        /** R28: commits began to do without the slowest member. */
+        SPARE_ON,
+        /** R28: commits began to wait for all members again. */
+        SPARE_OFF,
         /** A replica dropped its log for a snapshot. */
         SNAPSHOT_INSTALLED,
         /** A log was dropped behind a snapshot. */
@@ -78,7 +86,12 @@ final class SimCounts {
         if (before == null) {
             return;
         }
-        if (next.reason().startsWith("transfer from")) {
+        if (next.spare() != before.spare()) {
+            count(next.spare() > 0 ? Happening.SPARE_ON : Happening.SPARE_OFF);
+        }
+        if (next.reason().endsWith("lacks compacted entries")) {
+            count(Happening.GAVE_WAY);
+        } else if (next.reason().startsWith("transfer from")) {
             count(Happening.TRANSFER);
             if (next.reason().endsWith("has no room")) {
                 count(Happening.LEFT_FOR_ROOM);
@@ -112,6 +125,10 @@ final class SimCounts {
             count(Happening.COMPACTION);
         } else if (effect instanceof Effect.Fetch) {
             count(Happening.FETCH);
+        } else if (effect instanceof Effect.WriteEntries write
+                && replica.leads()
+                && write.entries().get(0).epoch() < replica.core().epoch()) {
+            count(Happening.TAIL_RECOVERED);
         } else if (effect instanceof Effect.Paced) {
             count(Happening.PACED);
         } else if (effect instanceof Effect.ReadReady) {

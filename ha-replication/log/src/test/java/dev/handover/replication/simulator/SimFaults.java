@@ -263,7 +263,7 @@ final class SimFaults {
                 others++;
             }
         }
-        return others >= configuration.minInSync();
+        return others >= Math.max(configuration.minInSync(), configuration.commitsWithoutOne() ? 2 : 1);
     }
 
     private void restartAfter(SimReplica replica, long time) {

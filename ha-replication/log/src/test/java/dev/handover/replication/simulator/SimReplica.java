@@ -131,6 +131,7 @@ final class SimReplica {
                 id,
                 recovered,
                 sim.dice::uuid);
+        core.spare().set(sim.spare.wishOfAProcess(release));
         if (sim.appliers().any()) {
             core.watchesApplier();
         }
@@ -388,7 +389,9 @@ final class SimReplica {
     private long firstIndex;
 
     private void write(Event event, Effect.Write write) {
-        if (log.isKept() && !core.role().leads() && !(write instanceof Effect.WriteState)) {
+        boolean recovers = event instanceof Event.Received received && received.message() instanceof Message.Promise;
+        boolean own = core.role().leads() && !recovers;
+        if (log.isKept() && !own && !(write instanceof Effect.WriteState)) {
             log = log.copy();
         }
         if (write instanceof Effect.WriteEntries entries) {
@@ -466,6 +469,12 @@ final class SimReplica {
             return "Append[epoch=" + append.epoch() + ", after " + append.prevIndex() + "@" + append.prevEpoch() + ", "
                     + first.index() + "@" + first.epoch() + ".." + last.index() + "@" + last.epoch() + ", commit "
                     + append.commitIndex() + ", round " + append.round() + "]";
+        }
+        if (message instanceof Message.Promise promise) {
+            return "Promise[epoch=" + promise.epoch() + ", ends at " + promise.lastIndex() + "@" + promise.lastEpoch()
+                    + ", grants " + promise.grantedNanos() + " ns, "
+                    + promise.entries().size() + " entries after "
+                    + promise.prevIndex() + "@" + promise.prevEpoch() + "]";
         }
         return message.toString();
     }

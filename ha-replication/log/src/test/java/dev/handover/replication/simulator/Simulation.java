@@ -64,6 +64,7 @@ final class Simulation {
 
     final Dice dice;
     final SimParameters parameters;
+    final SimSpare spare;
     final SimStore register;
     final SimNetwork network;
     final Checkers checkers;
@@ -90,12 +91,14 @@ final class Simulation {
     private long healedAt;
     private boolean undecided;
 
-    private Simulation(long seed, long lastStep, SimParameters.Weather weather, boolean voters, boolean talkative) {
+    private Simulation(
+            long seed, long lastStep, SimParameters.Weather weather, boolean voters, boolean spare, boolean talkative) {
         this.seed = seed;
         this.lastStep = lastStep;
         transcript = talkative ? new ArrayList<>() : null;
         dice = new Dice(seed);
         parameters = new SimParameters(dice, new Dice(seed ^ 0x6c65617365L), new Dice(seed ^ DISK_FAULTS), weather);
+        this.spare = new SimSpare(seed, spare, weather == SimParameters.Weather.CALM);
         register = voters ? new SimVoters(this) : new SimRegister(this);
         network = new SimNetwork(this);
         checkers = new Checkers(this);
@@ -121,16 +124,22 @@ final class Simulation {
 
     /** In this weather. */
     static Result run(long seed, long steps, SimParameters.Weather weather) {
-        return run(seed, steps, weather, weather == SimParameters.Weather.FOUL && SimVoters.decide(seed));
+        boolean foul = weather == SimParameters.Weather.FOUL;
+        return run(seed, steps, weather, foul && SimVoters.decide(seed), foul && SimSpare.decide(seed));
     }
 
-    /** In this weather, with real voters or with their double. */
+    /** In this weather, with real voters or with their double, and with commits that wait for all members. */
     static Result run(long seed, long steps, SimParameters.Weather weather, boolean voters) {
-        Result result = new Simulation(seed, steps, weather, voters, false).run();
+        return run(seed, steps, weather, voters, false);
+    }
+
+    /** In this weather, with real voters or with their double, with a spare member or without. */
+    static Result run(long seed, long steps, SimParameters.Weather weather, boolean voters, boolean spare) {
+        Result result = new Simulation(seed, steps, weather, voters, spare, false).run();
         if (result.failure == null) {
             return result;
         }
-        Result again = new Simulation(seed, steps, weather, voters, true).run();
+        Result again = new Simulation(seed, steps, weather, voters, spare, true).run();
         if (again.failure == null || !result.failure.getMessage().equals(again.failure.getMessage())) {
             throw new IllegalStateException(
                     "seed " + seed + " does not replay: first " + result.failure + ", then " + again.failure);
@@ -140,7 +149,12 @@ final class Simulation {
 
     /** One in which nothing goes wrong by chance. */
     static Simulation calm(long seed) {
-        Simulation calm = new Simulation(seed, Long.MAX_VALUE, SimParameters.Weather.CALM, false, false);
+        return calm(seed, false);
+    }
+
+    /** The same, with a spare member or without. */
+    static Simulation calm(long seed, boolean spare) {
+        Simulation calm = new Simulation(seed, Long.MAX_VALUE, SimParameters.Weather.CALM, false, spare, false);
         calm.begin();
         return calm;
     }
@@ -200,7 +214,7 @@ final class Simulation {
                 lost,
                 undecided,
                 checkers.leasedReads(),
-                parameters.toString(),
+                spare + ", " + parameters,
                 counts,
                 transcript == null ? List.of() : transcript);
     }
@@ -243,7 +257,11 @@ final class Simulation {
     /** Whether everybody who had what is committed has lost it: then nothing more can be asked for. */
     private boolean isLostForGood() {
         VersionedConfiguration newest = register.newest();
-        return newest != null && newest.configuration().inSync().stream().noneMatch(this::isTrusted);
+        return newest != null
+                && newest.configuration().inSync().stream()
+                                .filter(this::isTrusted)
+                                .count()
+                        < (newest.configuration().commitsWithoutOne() ? 2 : 1);
     }
 
     boolean isTrusted(ReplicaId member) {

@@ -7,7 +7,11 @@ import org.junit.jupiter.api.Test;
 
 /** Worlds in which something was found once. A world is what its seed makes of the simulator of the day, so each has a unit test of its own, too, where that could be had. */
 class SimulatorRegressionTest {
-    private record Found(long seed, long steps, String what) {}
+    private record Found(long seed, long steps, boolean spare, String what) {
+        Found(long seed, long steps, String what) {
+            this(seed, steps, false, what);
+        }
+    }
 
     private static final List<Found> FOUND = List.of(
             new Found(
@@ -27,7 +31,8 @@ class SimulatorRegressionTest {
     @Test
     void shouldNotFindAgainWhatWasFoundOnce() {
         for (Found found : FOUND) {
-            Simulation.Result result = Simulation.run(found.seed, found.steps);
+            Simulation.Result result = Simulation.run(
+                    found.seed, found.steps, SimParameters.Weather.FOUL, SimVoters.decide(found.seed), found.spare);
             assertThat(result.failure())
                     .as("seed %d: %s", found.seed, found.what)
                     .isNull();

@@ -102,7 +102,8 @@ final class PrivateStore implements ConfigurationStore, Membership {
                         next.nonce(),
                         Configuration.FORCED_RECOVERY + ": rehearsal of a restore",
                         next.leaseNanos(),
-                        next.removed());
+                        next.removed(),
+                        next.spare());
     }
 
     @Override
@@ -128,6 +129,11 @@ final class PrivateStore implements ConfigurationStore, Membership {
     @Override
     public CompletableFuture<SortedSet<NodeId>> startedNodes(GroupId group) {
         return later(() -> boots.keySet().stream().map(ReplicaId::node).collect(Collectors.toCollection(TreeSet::new)));
+    }
+
+    @Override
+    public boolean keepsSpare() {
+        return true;
     }
 
     @Override

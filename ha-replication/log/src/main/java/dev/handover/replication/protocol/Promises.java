@@ -1,0 +1,97 @@
+package dev.handover.replication.protocol;
+
+import dev.handover.Configuration;
+import dev.handover.NodeId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers a new leader that asks for the end of this replica's log, and sends it the entries that it lacks (R26).
+ * {@link TailRecovery} is the other side.
+ */
+final class Promises {
+    private record Question(NodeId from, Message.Prepare prepare) {}
+
+    private final ReplicaState state;
+    private final ConfigurationAgent agent;
+    /** The question that waits for the disk; null if there is none. */
+    private @Nullable Question open;
+
+    private Message.@Nullable Prepare last;
+    /** Number of the pending {@link Effect.Fetch}; 0 if there is none. */
+    private long fetchId;
+
+    Promises(ReplicaState state, ConfigurationAgent agent) {
+        this.state = state;
+        this.agent = agent;
+    }
+
+    /** Handles a question in the adopted epoch. Returns whether it differs from the one before. */
+    boolean asked(NodeId from, Message.Prepare prepare) {
+        Message.Prepare before = last;
+        last = prepare;
+        open = new Question(from, prepare);
+        answer(List.of());
+        return before == null || before.epoch() != prepare.epoch() || before.index() != prepare.index();
+    }
+
+    void persisted() {
+        answer(List.of());
+    }
+
+    void fetched(Event.Fetched event) {
+        if (event.fetchId() == fetchId) {
+            fetchId = 0;
+            answer(event.entries());
+        }
+    }
+
+    /** @param fetched entries from the disk, which may be those that were asked for */
+    private void answer(List<LogEntry> fetched) {
+        Question question = open;
+        if (question == null || question.prepare.epoch() != state.highestEpoch) {
+            open = null;
+            fetchId = 0;
+            return;
+        }
+        if (!state.epochIsDurable()) { // R26: a restart must not take the promise back
+            return;
+        }
+        Message.Prepare prepare = question.prepare;
+        ReplicaLog log = state.log;
+        if (!LogMatching.isAfter(log.lastEpoch(), log.lastIndex(), prepare.indexEpoch(), prepare.index())) {
+            promise(question, log.lastIndex(), List.of());
+            return;
+        }
+        long agreed = log.lastNotAbove(prepare.index(), prepare.indexEpoch()); // R3
+        if (agreed < log.firstIndex() - 1) {
+            promise(question, Message.Promise.COMPACTED, List.of());
+            return;
+        }
+        long bytes = state.options.maxAppendBytes();
+        List<LogEntry> entries =
+                log.matches(agreed + 1, fetched) ? fetched : log.entries(agreed + 1, log.lastIndex(), bytes);
+        if (!entries.isEmpty()) {
+            promise(question, agreed, entries);
+        } else if (fetchId == 0) {
+            fetchId = state.apply.nextFetchId();
+            state.effects.add(new Effect.Fetch(fetchId, agreed + 1, log.lastIndex(), state.options.maxAppendBytes()));
+        }
+    }
+
+    private void promise(Question question, long prevIndex, List<LogEntry> entries) {
+        open = null;
+        Configuration configuration = agent.configuration();
+        long period = configuration == null ? LeaseOptions.LONGEST_NANOS : configuration.leaseNanos();
+        state.send(
+                question.from,
+                new Message.Promise(
+                        state.highestEpoch,
+                        state.log.lastIndex(),
+                        state.log.lastEpoch(),
+                        state.grants.remainingNanos(state.now, period),
+                        prevIndex,
+                        prevIndex == Message.Promise.COMPACTED ? 0 : state.log.epochAt(prevIndex),
+                        entries));
+    }
+}
