@@ -192,6 +192,12 @@ final class SimNetwork {
         }
     }
 
+    /** One node loses its connection to another, and is refused a new one. */
+    void refuse(SimReplica dialler, SimReplica dialled) {
+        disconnect(dialler, dialled);
+        dialler.deliver(new Event.PeerRefused(dialled.node()));
+    }
+
     void heal() {
         healed = true;
         for (int i = 0; i < size; i++) {

@@ -238,7 +238,7 @@ final class SimShell {
             sim.checkers.restored(replica, appliedIndex, machine.digest());
         } else {
             task.entries.forEach(this::apply);
-            if (sim.dice.chance(sim.parameters.snapshotRate)) {
+            if (sim.dice.chance(sim.parameters.snapshotRate) || sim.lag().wantsSnapshots()) {
                 takeSnapshot(task.entries.get(task.entries.size() - 1));
             }
         }

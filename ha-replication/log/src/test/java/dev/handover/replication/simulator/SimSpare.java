@@ -25,6 +25,10 @@ final class SimSpare {
         return all != null ? all > 0 : new Dice(~seed * 131).chance(0.5);
     }
 
+    boolean isWanted() {
+        return wanted;
+    }
+
     Wish wishOfAProcess(SimRelease release) {
         if (!wanted || release.featureLevel() < FeatureLevels.NEWEST || mixed && dice.chance(0.25)) {
             return Wish.NEVER;

@@ -80,6 +80,7 @@ final class Simulation {
     private final SimFaults faults;
     private final SimRoom room;
     private final SimAppliers appliers;
+    private final SimLag lag;
     private long now;
     private long order;
     private long steps;
@@ -111,6 +112,7 @@ final class Simulation {
         faults = new SimFaults(this);
         room = new SimRoom(this, weather == SimParameters.Weather.FOUL);
         appliers = new SimAppliers(this, weather != SimParameters.Weather.CALM);
+        lag = new SimLag(this, weather == SimParameters.Weather.FOUL);
     }
 
     long seed() {
@@ -176,6 +178,7 @@ final class Simulation {
         faults.start();
         room.start();
         appliers.start();
+        lag.start();
     }
 
     private Result run() {
@@ -417,6 +420,10 @@ final class Simulation {
 
     SimAppliers appliers() {
         return appliers;
+    }
+
+    SimLag lag() {
+        return lag;
     }
 
     /** Whether anybody wants the transcript. */
