@@ -92,6 +92,7 @@ final class Promises {
                         state.grants.remainingNanos(state.now, period),
                         prevIndex,
                         prevIndex == Message.Promise.COMPACTED ? 0 : state.log.epochAt(prevIndex),
-                        entries));
+                        // a former leader's entries share memory, which the shell holds only for appends in transit
+                        entries.stream().map(LogEntry::withOwnPayload).toList()));
     }
 }
