@@ -457,9 +457,8 @@ public final class ReplicaProtocol {
         }
         if (leading != null) {
             leading.fetched(fetched);
-        } else {
-            promises.fetched(fetched);
         }
+        promises.fetched(fetched); // R26: also as leader, or its next promise would wait for this read for ever
     }
 
     private void persisted(long writeId) {

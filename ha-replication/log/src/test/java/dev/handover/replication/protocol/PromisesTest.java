@@ -88,6 +88,22 @@ class PromisesTest {
                 .containsExactly(new Message.Promise(6, 8, 1, 0, Message.Promise.COMPACTED, 0, List.of()));
     }
 
+    @Test
+    void shouldPromiseAgainAfterItHasLedWhileItsDiskWasRead() {
+        CoreBench bench = member(C, THREE, 1, 1);
+        bench.receive(B, new Message.Prepare(6, 1, 1));
+        bench.persist();
+        Effect.Fetch first = bench.last(Effect.Fetch.class);
+        bench.step(new Event.ConfigurationSeen(stored(spared(7, C, A, B, C))));
+        bench.step(new Event.Fetched(first.fetchId(), List.of(entry(2, 1))));
+        bench.forget();
+
+        bench.receive(B, new Message.Prepare(8, 1, 1));
+        bench.persist();
+        bench.step(new Event.Fetched(bench.last(Effect.Fetch.class).fetchId(), List.of(entry(2, 1))));
+        assertThat(bench.sent(Message.Promise.class).get(0).entries()).hasSize(1);
+    }
+
     /** The shell reuses that memory when the entries are applied, which may be before the promise is on the wire. */
     @Test
     void shouldNotSendPayloadsInTheMemoryThatItUsedAsLeader() {
