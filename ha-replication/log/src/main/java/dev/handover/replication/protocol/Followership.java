@@ -18,6 +18,8 @@ final class Followership {
     private final ReplicaState state;
     /** The replica that has sent messages as leader of the adopted epoch; null before the first. */
     private @Nullable ReplicaId leader;
+    /** R26: the replica that has asked for a promise as leader of the adopted epoch; null if none has. */
+    private @Nullable ReplicaId asker;
     /** Up to this index, the log is equal to that leader's. Says nothing about other epochs. */
     private long matched;
     /** Greatest read round received in the adopted epoch. */
@@ -63,6 +65,16 @@ final class Followership {
         return leader;
     }
 
+    /** Returns the leader of the adopted epoch if it was heard, also if it still completes its log (R26). */
+    @Nullable
+    ReplicaId leaderOrAsker() {
+        return leader != null ? leader : asker;
+    }
+
+    void askedBy(ReplicaId from) {
+        asker = from;
+    }
+
     boolean suspects() {
         return suspected;
     }
@@ -70,6 +82,7 @@ final class Followership {
     /** A higher epoch was adopted. What was known about the leader's log is no longer valid. */
     void newEpoch() {
         leader = null;
+        asker = null;
         matched = 0;
         round = 0;
         acknowledgementDue = false;

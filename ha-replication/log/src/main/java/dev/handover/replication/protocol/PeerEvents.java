@@ -215,6 +215,7 @@ final class PeerEvents {
 
     private void prepare(ReplicaId from, Message.Prepare prepare) {
         if (follows(from, prepare.epoch())) {
+            following.askedBy(from);
             // R26: a leader that repeats its question may be unable to receive, and must not keep the others waiting
             if (following.leader() == null && promises.asked(from.node(), prepare)) {
                 following.receiving();

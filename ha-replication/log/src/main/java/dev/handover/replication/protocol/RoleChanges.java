@@ -62,7 +62,7 @@ final class RoleChanges {
 
     /** Returns whether this follower considers that node to be the leader's. */
     boolean isLeader(NodeId peer) {
-        ReplicaId heard = following.leader();
+        ReplicaId heard = following.leaderOrAsker();
         Configuration configuration = agent.configuration();
         return heard != null
                 ? heard.node().equals(peer)

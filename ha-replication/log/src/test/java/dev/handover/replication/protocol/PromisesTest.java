@@ -118,6 +118,16 @@ class PromisesTest {
     }
 
     @Test
+    void shouldKnowItsLeaderByTheQuestionBeforeItHasReadTheConfiguration() {
+        CoreBench bench = member(C, FIVE, 1);
+        bench.receive(B, new Message.Prepare(6, 1, 1));
+        lose(bench, A);
+        assertThat(suspects(bench)).as("A does not lead any more").isFalse();
+        lose(bench, B);
+        assertThat(suspects(bench)).isTrue();
+    }
+
+    @Test
     void shouldWaitForALeaderWhoseCopyAdvancesButNotForOneThatRepeatsItself() {
         CoreBench bench = member(C, THREE, 1);
         for (long index = 1; index <= 10; index++) {
