@@ -15,6 +15,16 @@ class RehearsalTest {
     }
 
     @Test
+    void shouldPlayATakeOverWithASpareMember() {
+        for (int copies = 1; copies <= 5; copies++) {
+            assertThat(Rehearsal.takeOver(ProtocolOptions.defaults().withMinInSync(copies), 1))
+                    .isEqualTo(8);
+        }
+        assertThat(Rehearsal.takeOver(ProtocolOptions.defaults().withLeases(new LeaseOptions(1_000_000_000, 0.1)), 1))
+                .isEqualTo(8);
+    }
+
+    @Test
     void shouldBePlayedByLearnersAndByThoseWhoWantManyCopies() {
         assertThat(Rehearsal.takeOver(ProtocolOptions.defaults().withLearner(true)))
                 .isEqualTo(8);
