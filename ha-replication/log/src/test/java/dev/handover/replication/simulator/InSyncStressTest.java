@@ -19,11 +19,10 @@ class InSyncStressTest {
         return 4 * world.tickNanos + 8 * world.registerNanos + 20 * SimParameters.MILLI;
     }
 
-    private record Course(long longestStallNanos, long epochs) {}
+    record Course(long longestStallNanos, long epochs) {}
 
     /** The longest time for which something waited and nothing was committed while something was done to the group again and again, and how many configurations that took. */
-    private static Course course(long seed, long timeouts, BiConsumer<Simulation, Integer> trouble) {
-        Simulation world = Simulation.calm(seed);
+    static Course course(Simulation world, long timeouts, BiConsumer<Simulation, Integer> trouble) {
         long timeout = world.parameters.options.failureTimeoutNanos();
         for (int waits = 0; waits < 40 && !isWhole(world); waits++) {
             world.runFor(timeout + 20 * world.parameters.registerNanos);
@@ -31,7 +30,7 @@ class InSyncStressTest {
         assertThat(isWhole(world))
                 .as(
                         "seed %d: all in sync; %s; %s; %s",
-                        seed,
+                        world.seed(),
                         world.replicas.stream().map(SimReplica::describe).toList(),
                         world.register.newest(),
                         world.parameters)
@@ -83,7 +82,7 @@ class InSyncStressTest {
             }
             worlds--;
             long patience = patienceNanos.applyAsLong(world);
-            Course course = course(seed, timeouts, trouble);
+            Course course = course(Simulation.calm(seed), timeouts, trouble);
             assertThat(course.longestStallNanos / SimParameters.MICRO)
                     .as("seed %d, %s: longest stall in us; %s", seed, what, world)
                     .isLessThanOrEqualTo((patience + allowance(world)) / SimParameters.MICRO);
@@ -97,7 +96,7 @@ class InSyncStressTest {
         return world.replica(world.register.newest().configuration().leader().node());
     }
 
-    private static SimReplica follower(Simulation world) {
+    static SimReplica follower(Simulation world) {
         return world.replicas.get((leader(world).index() + 1) % world.replicas.size());
     }
 

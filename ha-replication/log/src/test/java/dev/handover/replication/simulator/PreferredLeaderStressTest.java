@@ -28,10 +28,15 @@ class PreferredLeaderStressTest {
 
     /** Worlds of that kind, whole and with nobody preferred: so many with {@code -Plong}, and one otherwise. */
     static List<Simulation> worlds(int all, Predicate<SimParameters> wanted) {
+        return worlds(all, false, wanted);
+    }
+
+    /** The same, with a spare member or without. */
+    static List<Simulation> worlds(int all, boolean spare, Predicate<SimParameters> wanted) {
         int most = Repetitions.of(1, all);
         List<Simulation> worlds = new ArrayList<>();
         for (long seed = 3; worlds.size() < most; seed += 3) { // of one release, see SimRelease
-            Simulation world = Simulation.calm(seed);
+            Simulation world = Simulation.calm(seed, spare);
             SimParameters parameters = world.parameters;
             long timeout = parameters.options.failureTimeoutNanos();
             if (wanted.test(parameters)

@@ -10,23 +10,43 @@ import org.junit.jupiter.api.Test;
 class PromptnessTest {
     @Test
     void shouldServeSoonAfterTheLeaderDied() {
-        everyTime(PreferredLeaderStressTest::dies);
+        everyTime(false, PreferredLeaderStressTest::dies);
+    }
+
+    @Test
+    void shouldServeSoonAfterTheLeaderOfAGroupWithASpareMemberDied() {
+        everyTime(true, PreferredLeaderStressTest::dies);
     }
 
     @Test
     void shouldServeSoonAfterATransfer() {
-        everyTime((world, leader) -> leader.transfer(null, world.parameters.options.failureTimeoutNanos()));
+        everyTime(false, PromptnessTest::transfers);
     }
 
-    private static void everyTime(BiConsumer<Simulation, SimReplica> change) {
+    @Test
+    void shouldServeSoonAfterATransferInAGroupWithASpareMember() {
+        everyTime(true, PromptnessTest::transfers);
+    }
+
+    private static void transfers(Simulation world, SimReplica leader) {
+        leader.transfer(null, world.parameters.options.failureTimeoutNanos());
+    }
+
+    private static void everyTime(boolean spare, BiConsumer<Simulation, SimReplica> change) {
         for (Simulation world : PreferredLeaderStressTest.worlds(
                 8,
+                spare,
                 p -> p.replicas > 2
                         && p.options.heartbeatNanos() >= 12 * SimParameters.MILLI
                         && p.applyNanos <= SimParameters.MILLI / 4)) {
             long heartbeat = world.parameters.options.heartbeatNanos();
             for (int round = 0; round < 12; round++) {
                 PreferredLeaderStressTest.prefer(world, null, false); // so that nobody lets others go first (R23)
+                PreferredLeaderStressTest.until(
+                        world,
+                        "the group has a spare member",
+                        8 * heartbeat,
+                        () -> !spare || SpareStressTest.hasSpare(world));
                 SimReplica leader = InSyncStressTest.leader(world);
                 change.accept(world, leader);
                 PreferredLeaderStressTest.until(
@@ -35,6 +55,11 @@ class PromptnessTest {
                         heartbeat * 2 / 3,
                         () -> InSyncStressTest.leader(world) != leader
                                 && InSyncStressTest.leader(world).serves());
+                PreferredLeaderStressTest.until(
+                        world,
+                        "a dead leader has left the in-sync set", // R26: only after the failover
+                        heartbeat,
+                        () -> leader.isRunning() || !InSyncStressTest.isWhole(world));
                 leader.startIfDown();
                 PreferredLeaderStressTest.isWholeSoon(world);
                 world.runFor(5 * SimParameters.MILLI);
