@@ -24,6 +24,10 @@ public final class Mutant {
 
     /** One line that says what found it; empty if nothing did. */
     static String hunt(Mutation mutation, long seeds, long steps) throws IOException, ReflectiveOperationException {
+        if (SpareMutations.ALL.contains(mutation)) {
+            List<String> tests = Boolean.getBoolean("sim.mutation.simulatorOnly") ? List.of() : SpareMutations.TESTS;
+            return hunt(mutation, tests, MutantHunt.WithSpare.class.getName(), seeds, steps);
+        }
         String hunter = mutation.isOfRegisters() ? "register.RegisterHunt" : "simulator.MutantHunt";
         return hunt(mutation, "dev.handover.replication." + hunter, seeds, steps);
     }
@@ -35,12 +39,19 @@ public final class Mutant {
      */
     public static String hunt(Mutation mutation, String hunter, long first, long second)
             throws IOException, ReflectiveOperationException {
+        String tests = testsFor(mutation.name());
+        return hunt(mutation, tests.isEmpty() ? List.of() : List.of(tests), hunter, first, second);
+    }
+
+    private static String hunt(Mutation mutation, List<String> tests, String hunter, long first, long second)
+            throws IOException, ReflectiveOperationException {
         Path classes = compile(mutation);
         try (URLClassLoader loader = new SimulatorFirst(classes)) {
-            String tests = testsFor(mutation.name());
-            String direct = tests.isEmpty() ? "" : failing(loader.loadClass("dev.handover.replication." + tests));
-            if (!direct.isEmpty()) {
-                return direct;
+            for (String name : tests) {
+                String direct = failing(loader.loadClass("dev.handover.replication." + name));
+                if (!direct.isEmpty()) {
+                    return direct;
+                }
             }
             return (String) loader.loadClass(hunter)
                     .getMethod("hunt", long.class, long.class)

@@ -21,8 +21,8 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "r2-stale-append",
                     "takes appends of epochs below the adopted one",
                     "PeerEvents.java",
-                    "if (append.epoch() < state.highestEpoch) { // R2",
-                    "if (append.epoch() + 1 < state.highestEpoch) {"),
+                    "if (epoch < state.highestEpoch) { // R2",
+                    "if (epoch + 1 < state.highestEpoch) {"),
             new Mutation(
                     "R2",
                     "r2-epoch-not-forced",
@@ -98,8 +98,8 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "r6-no-union",
                     "while an expansion is in doubt, only the old in-sync set counts",
                     "Quorum.java",
-                    "members.addAll(proposal.inSync()); // R6",
-                    "members.addAll(group.configuration.inSync());"),
+                    "if (proposal != null) { // R6",
+                    "if (proposal != null && present.inSync().containsAll(proposal.inSync())) {"),
             new Mutation(
                     "R6",
                     "r6-two-changes",
@@ -112,8 +112,8 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "r7-at-once",
                     "commits without the removed follower before the removal is confirmed",
                     "Quorum.java",
-                    "members = new TreeSet<>(group.configuration.inSync());",
-                    "members = new TreeSet<>(proposal == null ? group.configuration.inSync() : proposal.inSync());"),
+                    "long reached = group.reached(present.inSync(),",
+                    "long reached = proposal != null ? Long.MAX_VALUE : group.reached(present.inSync(),"),
             new Mutation(
                     "R7",
                     "r7-policy-no-hysteresis",
@@ -232,11 +232,8 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "r16-any-member",
                     "answers reads when one other member has confirmed",
                     "Quorum.java",
-                    "        long confirmed = Long.MAX_VALUE;\n",
-                    "        long confirmed = members().isEmpty() ? Long.MAX_VALUE : 0;\n        for (ReplicaId id : members()) {\n"
-                            + "            FollowerProgress any = group.followers.get(id);\n"
-                            + "            confirmed = Math.max(confirmed, any == null ? 0 : any.ackedRound);\n        }\n"
-                            + "        reads.confirm(confirmed);\n        confirmed = Long.MAX_VALUE;\n"),
+                    "long confirmed = reached(Answer.ROUND);",
+                    "List<ReplicaId> all = group.configuration.inSync();\nlong confirmed = group.reached(all, Math.min(2, all.size()), Answer.ROUND);"),
             new Mutation(
                     "R16",
                     "r16-older-messages",
@@ -263,8 +260,8 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "r16-lease-not-all",
                     "relies on the grants of those who have given one",
                     "Leases.java",
-                    "            if (follower == null || !follower.granted) {\n                return null;\n            }\n",
-                    "            if (follower == null || !follower.granted) {\n                continue;\n            }\n"),
+                    "configuration.commitQuorum(), Answer.GRANT",
+                    "Math.min(2, configuration.commitQuorum()), Answer.GRANT"),
             new Mutation(
                     "R16",
                     "r16-lease-no-drift",
@@ -277,18 +274,15 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "r16-lease-new-leader-does-not-wait",
                     "commits and admits as a new leader while its own grant to the old one is running",
                     "Quorum.java",
-                    "if (!reconciled && !state.grants.lapsed(state.now, group.configuration.leaseNanos())) {",
+                    "if (!reconciled && !leasesHaveEnded()) { // R16",
                     "if (state.log.lastIndex() < 0) { //"),
             new Mutation(
                     "R16",
                     "r16-lease-admits-while-waiting",
                     "commits nothing while its grants are running, but admits others, who have granted nothing",
                     "Quorum.java",
-                    "        if (!reconciled && !state.grants.lapsed(state.now, group.configuration.leaseNanos())) {",
-                    "        boolean before = reconciled;\n        reconciled = true;\n"
-                            + "        if (!before && !state.grants.lapsed(state.now, group.configuration.leaseNanos())) {\n"
-                            + "            return;\n        }\n"
-                            + "        if (!serving && !state.grants.lapsed(state.now, group.configuration.leaseNanos())) {"),
+                    "if (!reconciled && !leasesHaveEnded()) { // R16",
+                    "reconciled = true;\nif (!serving && !leasesHaveEnded()) {"),
             new Mutation(
                     "R16",
                     "r16-lease-restarted-granter",
@@ -315,10 +309,8 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "r16-lease-in-doubt",
                     "takes leases from the old in-sync set while a change is in doubt",
                     "Leadership.java",
-                    "isServing() && agent.proposal() == null && !quorum.awaitsStore() // R6, R25\n"
-                            + "                ? state.leases.current(group.configuration, quorum.members(), followers)",
-                    "isServing() && !quorum.awaitsStore()\n                ? state.leases.current(group.configuration,"
-                            + " new java.util.TreeSet<>(followers.keySet().stream().filter(group.configuration::isInSync).toList()), followers)"),
+                    "isServing() && agent.proposal() == null && !quorum.awaitsStore() // R6, R25",
+                    "isServing() && !quorum.awaitsStore()"),
             new Mutation(
                     "R16",
                     "r16-lease-late-goodbye",
@@ -427,8 +419,8 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "r22-forgotten",
                     "forgets with every change of the in-sync set who was removed",
                     "ReplicaState.java",
-                    "                why,\n                base.leaseNanos(),\n                base.removed());",
-                    "                why,\n                base.leaseNanos(),\n                List.of());"),
+                    "why,\n                base.leaseNanos(),\n                base.removed(),",
+                    "why, base.leaseNanos(), List.of(),"),
             new Mutation(
                     "R22",
                     "r22-below-min",
@@ -532,8 +524,8 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "r23-ready-hurries",
                     "takes over though it has much to apply and others have not",
                     "Preference.java",
-                    "others && (state.disk.lacksRoom() || state.applier.isBehind());",
-                    "others && state.disk.lacksRoom();"),
+                    "state.disk.lacksRoom() || state.applier.isBehind() || lags",
+                    "state.disk.lacksRoom() || lags"),
             new Mutation(
                     "R7",
                     "r7-ready-leads-on",

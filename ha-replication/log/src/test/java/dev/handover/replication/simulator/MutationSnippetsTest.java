@@ -12,6 +12,7 @@ class MutationSnippetsTest {
     @ParameterizedTest
     @FieldSource({
         "dev.handover.replication.simulator.Mutation#ALL",
+        "dev.handover.replication.simulator.SpareMutations#ALL",
         "dev.handover.replication.simulator.RegisterMutations#ALL"
     })
     void shouldFitTheCore(Mutation mutation) throws IOException {
