@@ -7,6 +7,7 @@ import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.ProtocolOptions;
 import dev.handover.replication.protocol.RecoveredReplica;
 import dev.handover.replication.protocol.ReplicaProtocol;
+import dev.handover.replication.protocol.SpareSetting;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -69,6 +70,7 @@ final class Automaton {
     }
 
     private final ProtocolOptions options;
+    private final boolean spare;
     private final Map<Dump.Key, State> states = new HashMap<>();
     private final Interner<Event> events = new Interner<>();
     /** Whether what a state does is compared with what it does when it was reached by another way. */
@@ -76,7 +78,8 @@ final class Automaton {
 
     private long compared;
 
-    Automaton(ProtocolOptions options, boolean comparing) {
+    Automaton(ProtocolOptions options, boolean spare, boolean comparing) {
+        this.spare = spare;
         this.options = options;
         this.comparing = comparing;
     }
@@ -105,7 +108,9 @@ final class Automaton {
     }
 
     private ReplicaProtocol create(ReplicaId self, RecoveredReplica recovered, int boot) {
-        return new ReplicaProtocol(options, self, recovered, new Ids(self, boot));
+        ReplicaProtocol core = new ReplicaProtocol(options, self, recovered, new Ids(self, boot));
+        core.spare().set(spare ? SpareSetting.Wish.ALWAYS : SpareSetting.Wish.NEVER);
+        return core;
     }
 
     private State known(

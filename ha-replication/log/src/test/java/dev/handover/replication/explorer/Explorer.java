@@ -67,7 +67,7 @@ final class Explorer {
         this.maxDepth = maxDepth;
         this.maxStates = maxStates;
         deadline = start + (long) (maxSeconds * 1e9);
-        world = new World(scenario.nodes(), scenario.minInSync(), comparing);
+        world = new World(scenario.nodes(), scenario.minInSync(), scenario.hasSpare(), comparing);
     }
 
     Result run() {

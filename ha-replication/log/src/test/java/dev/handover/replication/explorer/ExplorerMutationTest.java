@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.replication.simulator.Mutant;
 import dev.handover.replication.simulator.Mutation;
+import dev.handover.replication.simulator.SpareMutations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Which mutations of the core the explorer finds, too. Profile {@code mutation}; {@code explore.states} (80,000) bounds the search of each scenario, {@code sim.mutation} names a single mutation. Those
@@ -46,7 +49,7 @@ class ExplorerMutationTest {
             if (only != null && !only.equals(mutation.name())) {
                 continue;
             }
-            String found = Mutant.hunt(mutation, ExplorerHunt.class.getName(), states, -1);
+            String found = Mutant.hunt(mutation, ExplorerHunt.class.getName(), states, ExplorerHunt.WITHOUT_SPARE);
             tried++;
             System.out.printf(
                     "explorer: %-4s %-22s %s%n",
@@ -59,6 +62,30 @@ class ExplorerMutationTest {
         assertThat(missed)
                 .as("mutations that the explorer does not find any more")
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "r6-spare-one-quorum",
+                "r16-spare-small-read-quorum",
+                "r26-spare-no-promise",
+                "r26-spare-evicts",
+                "r26-spare-promise-not-durable",
+                "r27-spare-shrinks-at-once",
+                "r27-spare-without-barrier",
+                "r27-spare-only-barrier"
+            })
+    @Timeout(1200)
+    void shouldFindMutationsOfTheSpareMember(String name) throws Exception {
+        Mutation mutation = SpareMutations.ALL.stream()
+                .filter(one -> one.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+        long states = Long.getLong("explore.states", 80_000);
+        String found = Mutant.hunt(mutation, ExplorerHunt.class.getName(), states, ExplorerHunt.WITH_SPARE);
+        System.out.printf("explorer: %-4s %-22s %s%n", mutation.rule(), name, found);
+        assertThat(found).isNotEmpty();
     }
 
     @Test

@@ -74,7 +74,7 @@ class ExplorerTest {
     @Test
     void shouldShowTheWayToAViolationInWords() {
         Scenario scenario = Scenario.ALL.get(Scenario.numberOf("pair"));
-        World world = new World(2, 1, false);
+        World world = new World(2, 1, false, false);
         int[] state = scenario.begin(world);
 
         List<String> names = world.actions(state).stream()

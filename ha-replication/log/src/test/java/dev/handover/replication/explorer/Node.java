@@ -59,7 +59,7 @@ record Node(
      * @param acknowledged to it by the others in that epoch
      * @param proposed in that epoch; null if nothing
      * @param barrierIndex of its leadership; 0 if it does not lead
-     * @param barrierHeld by everybody in sync, once, as far as acknowledgements tell
+     * @param barrierHeld by a quorum, once, as far as acknowledgements tell
      * @param transferAskedAt end of its log when it was asked for a transfer
      */
     record Watched(

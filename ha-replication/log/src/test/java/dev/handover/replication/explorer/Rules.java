@@ -9,8 +9,6 @@ import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * The invariants of {@code docs/protocol.md} over states that never change: what the simulator's checkers watch along one history, said once more for many at a time. What they remember is part of
@@ -37,7 +35,7 @@ final class Rules {
                 : watched;
     }
 
-    /** I5: epochs grow. I7: what everybody in sync is known to hold. */
+    /** I5: epochs grow. I7: what a quorum is known to hold. */
     Node.Watched after(Shared shared, int i, Node before, Node after) {
         Node.Watched watched = after.watched();
         long epoch = after.core().epoch;
@@ -50,23 +48,31 @@ final class Rules {
             return watched.barrierIndex() == 0 ? watched : watched.barrier(0, false);
         } else if (watched.barrierIndex() > 0
                 && !watched.barrierHeld()
-                && everybodyHolds(shared, i, after, watched, watched.barrierIndex())) {
+                && quorumHolds(shared, i, after, watched, watched.barrierIndex())) {
             return watched.barrier(watched.barrierIndex(), true);
         }
         return watched;
     }
 
-    private boolean everybodyHolds(Shared shared, int i, Node node, Node.Watched watched, long index) {
+    private boolean quorumHolds(Shared shared, int i, Node node, Node.Watched watched, long index) {
         Shared.Stored stored = shared.ofEpoch(watched.epoch());
-        if (stored == null || node.disk().log().lastIndex() < index) {
-            return false;
-        }
-        for (ReplicaId member : stored.value().configuration().inSync()) {
+        return stored != null && quorumHolds(stored.value().configuration(), i, node, watched, index);
+    }
+
+    /** R5: returns whether the leader's disk holds the index, and all other members, or all but the spare one. */
+    private boolean quorumHolds(Configuration configuration, int i, Node node, Node.Watched watched, long index) {
+        int lacking = 0;
+        for (ReplicaId member : configuration.inSync()) {
             if (!member.equals(world.ids[i]) && watched.acknowledged().getOrDefault(member, 0L) < index) {
-                return false;
+                lacking++;
             }
         }
-        return true;
+        return node.disk().log().lastIndex() >= index && lacking <= (hasSpare(configuration) ? 1 : 0);
+    }
+
+    /** Not taken from the code that is checked. */
+    private static boolean hasSpare(Configuration configuration) {
+        return configuration.spare() == 1 && configuration.inSync().size() > Math.max(2, configuration.minInSync());
     }
 
     /** I2, among all logs that there are and those of the leaders of all epochs. */
@@ -95,8 +101,9 @@ final class Rules {
         long epoch = cause instanceof Event.Received received && received.message() instanceof Message.Append append
                 ? append.epoch()
                 : core.epoch;
-        boolean inSync =
-                shared.newest() != null && shared.newest().configuration().isInSync(world.ids[i]);
+        boolean inSync = shared.newest() != null
+                && !hasSpare(shared.newest().configuration())
+                && shared.newest().configuration().isInSync(world.ids[i]);
         for (long index = fromIndex;
                 index <= Math.min(log.lastIndex(), shared.committed().lastIndex());
                 index++) {
@@ -126,9 +133,7 @@ final class Rules {
             restsOnAcknowledgements(shared, i, after, index);
             next = extend(shared, after.watched().epoch(), log);
             if (next.committed() != shared.committed()) {
-                for (int other = 0; other < world.size; other++) {
-                    holdsEverything(next, other, other == i ? after : world.node(state, other));
-                }
+                holdEverything(next, state);
             }
         } else {
             Violation.unless(
@@ -155,18 +160,13 @@ final class Rules {
                 configuration.inSync().size() >= configuration.minInSync(),
                 "I6",
                 who + " with too few in sync: " + configuration);
-        Set<ReplicaId> needed = new TreeSet<>(configuration.inSync());
-        if (node.watched().proposed() != null) {
-            needed.addAll(node.watched().proposed().inSync());
-        }
-        for (ReplicaId member : needed) {
-            long held = member.equals(world.ids[i])
-                    ? node.disk().log().lastIndex()
-                    : node.watched().acknowledged().getOrDefault(member, 0L);
+        Node.Watched watched = node.watched();
+        for (Configuration needed :
+                watched.proposed() == null ? List.of(configuration) : List.of(configuration, watched.proposed())) {
             Violation.unless(
-                    held >= index,
+                    quorumHolds(needed, i, node, watched, index),
                     "I6",
-                    who + ", but " + member.node() + " has only acknowledged " + held + " of " + needed);
+                    who + ", but has only " + watched.acknowledged() + " for " + needed.inSync());
         }
     }
 
@@ -187,20 +187,41 @@ final class Rules {
         return shared.committed(longer ? log : shared.committed(), in);
     }
 
-    /** I3: every member of the newest in-sync set has what is committed, durable. */
-    void holdsEverything(Shared shared, int i, Node node) {
-        if (shared.newest() == null || !shared.newest().configuration().isInSync(world.ids[i])) {
+    /**
+     * I3: every member of the newest in-sync set has what is committed, durable. With a spare member, the more recent
+     * log of any two has it.
+     */
+    void holdEverything(Shared shared, int[] state) {
+        if (shared.newest() == null) {
             return;
         }
+        Configuration newest = shared.newest().configuration();
         Log committed = shared.committed();
-        if (node.disk().log().upTo(committed.lastIndex()) != committed) {
-            throw new Violation(
-                    "I3",
-                    who(i) + " is in sync in epoch "
-                            + shared.newest().configuration().epoch() + ", but of " + committed
-                            + ", which is committed, its disk has "
-                            + node.disk().log());
+        for (int i = 0; i < world.size; i++) {
+            Log log = world.node(state, i).disk().log();
+            if (newest.isInSync(world.ids[i])
+                    && log.upTo(committed.lastIndex()) != committed
+                    && !(hasSpare(newest) && isBehindAllOthers(newest, state, i))) {
+                throw new Violation(
+                        "I3",
+                        who(i) + " is in sync in epoch " + newest.epoch() + ", but of " + committed
+                                + ", which is committed, its disk has " + log);
+            }
         }
+    }
+
+    private boolean isBehindAllOthers(Configuration configuration, int[] state, int i) {
+        Log log = world.node(state, i).disk().log();
+        for (int other = 0; other < world.size; other++) {
+            Log its = world.node(state, other).disk().log();
+            boolean behind = log.lastEpoch() != its.lastEpoch()
+                    ? log.lastEpoch() < its.lastEpoch()
+                    : log.lastIndex() < its.lastIndex();
+            if (other != i && configuration.isInSync(world.ids[other]) && !behind) {
+                return false;
+            }
+        }
+        return true;
     }
 
     // ---- what it sends and proposes
@@ -214,6 +235,8 @@ final class Rules {
             acknowledges(shared, i, node, ack);
         } else if (message instanceof Message.Mismatch mismatch) {
             inEpoch(i, node, mismatch.epoch(), "answers");
+        } else if (message instanceof Message.Promise promise) {
+            inEpoch(i, node, promise.epoch(), "promises");
         } else if (message instanceof Message.Stale stale) {
             inEpoch(i, node, stale.epoch(), "answers");
         } else if (message instanceof Message.Transferred transferred) {
@@ -291,6 +314,10 @@ final class Rules {
                         "I7",
                         who + ", but not everybody holds its barrier at " + watched.barrierIndex() + ": "
                                 + watched.acknowledged());
+                keepsWhatIsCommitted(i, node, base, next, who);
+            } else if (hasSpare(base)) {
+                Violation.unless(base.isInSync(self), "R13", who + ", but is not in sync: " + base);
+                Violation.unless(next.inSync().equals(base.inSync()), "R26", who + " with another in-sync set");
             } else {
                 Violation.unless(base.isInSync(self), "R13", who + ", but is not in sync: " + base);
                 Violation.unless(base.inSync().containsAll(next.inSync()), "R9", who + " with strangers to " + base);
@@ -301,6 +328,18 @@ final class Rules {
             }
         }
         return watched.proposing(next);
+    }
+
+    /** R27. */
+    private void keepsWhatIsCommitted(int i, Node node, Configuration base, Configuration next, String who) {
+        Node.Watched watched = node.watched();
+        if (hasSpare(base) && (!next.inSync().equals(base.inSync()) || !hasSpare(next))) {
+            long index = Math.max(watched.barrierIndex(), node.core().commitIndex);
+            Violation.unless(
+                    watched.barrierIndex() > 0 && quorumHolds(next, i, node, watched, index),
+                    "R27",
+                    who + ", but of " + index + " it has only " + watched.acknowledged());
+        }
     }
 
     /** I1. */

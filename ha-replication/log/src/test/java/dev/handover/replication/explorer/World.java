@@ -60,7 +60,7 @@ final class World {
     private int[] state;
     private Shared shared;
 
-    World(int size, int minInSync, boolean comparing) {
+    World(int size, int minInSync, boolean spare, boolean comparing) {
         this.size = size;
         ids = new ReplicaId[size];
         for (int i = 0; i < size; i++) {
@@ -70,6 +70,7 @@ final class World {
                 ProtocolOptions.defaults()
                         .withDetection(Duration.ofMillis(100), Duration.ofMillis(300))
                         .withMinInSync(minInSync),
+                spare,
                 comparing);
         rules = new Rules(this);
     }
@@ -313,7 +314,7 @@ final class World {
         long last = node.pending().get(node.pending().size() - 1).writeId();
         List<Effect.Fetch> due = node.fetches();
         put(i, node.persisted());
-        rules.holdsEverything(shared, i, node(state, i));
+        rules.holdEverything(shared, state);
         step(i, new Event.Persisted(last));
         due.forEach(fetch -> fetched(i, fetch));
     }
@@ -329,7 +330,7 @@ final class World {
         for (int peer = 0; peer < size; peer++) {
             state[size + peer * size + i] = none;
         }
-        rules.holdsEverything(shared, i, node(state, i));
+        rules.holdEverything(shared, state);
     }
 
     private void start(int i) {
@@ -396,9 +397,7 @@ final class World {
             if (fits) {
                 rules.storing(shared, request.next());
                 shared = shared.stores(new Shared.Request(request.node(), Math.abs(request.boot()), 0, request.next()));
-                for (int i = 0; i < size; i++) {
-                    rules.holdsEverything(shared, i, node(state, i));
-                }
+                rules.holdEverything(shared, state);
                 tell("    stored: " + brief(request.next()) + " ("
                         + request.next().reason() + ")");
             } else {
@@ -453,7 +452,7 @@ final class World {
                 if (write instanceof Effect.WriteEntries entries) {
                     for (LogEntry entry : entries.entries()) {
                         log = log.append(entry);
-                        if (entry.kind() == LogEntry.Kind.BARRIER && core.role.leads()) {
+                        if (entry.kind() == LogEntry.Kind.BARRIER && core.role.leads() && entry.epoch() == core.epoch) {
                             watched = watched.barrier(entry.index(), false);
                         }
                     }
