@@ -68,7 +68,6 @@ class ExplorerMutationTest {
     @ValueSource(
             strings = {
                 "r6-spare-one-quorum",
-                "r16-spare-small-read-quorum",
                 "r26-spare-no-promise",
                 "r26-spare-evicts",
                 "r26-spare-promise-not-durable",

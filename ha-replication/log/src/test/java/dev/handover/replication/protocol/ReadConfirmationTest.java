@@ -2,6 +2,7 @@ package dev.handover.replication.protocol;
 
 import static dev.handover.replication.protocol.CoreBench.A;
 import static dev.handover.replication.protocol.CoreBench.B;
+import static dev.handover.replication.protocol.CoreBench.C;
 import static dev.handover.replication.protocol.CoreBench.leaderOfTwo;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,6 +25,17 @@ class ReadConfirmationTest {
         assertThat(bench.all(Effect.ReadReady.class)).isEmpty();
         bench.receive(B, new Message.Ack(bench.core.epoch(), bench.core.lastIndex(), asked.round()));
         assertThat(bench.last(Effect.ReadReady.class)).isEqualTo(new Effect.ReadReady(77, bench.core.commitIndex()));
+    }
+
+    @Test
+    void shouldNeedEveryMemberWithoutASpareOne() { // R16
+        CoreBench bench = CoreBench.leaderOfThree(OPTIONS);
+        bench.step(new Event.Read(List.of(77L)));
+        long round = bench.sent(Message.Append.class).get(0).round();
+        bench.receive(B, new Message.Ack(bench.core.epoch(), bench.core.lastIndex(), round));
+        assertThat(bench.all(Effect.ReadReady.class)).isEmpty();
+        bench.receive(C, new Message.Ack(bench.core.epoch(), bench.core.lastIndex(), round));
+        assertThat(bench.all(Effect.ReadReady.class)).hasSize(1);
     }
 
     /** Nobody else will write or ask: all its clients wait for these reads. */

@@ -67,6 +67,8 @@ public final class Mutant {
             return "register.VotingNodeTest";
         } else if (mutation.contains("-ready-")) {
             return "simulator.ReadyLeaderStressTest";
+        } else if (mutation.equals("r6-no-union") || mutation.equals("r16-any-member")) {
+            return "protocol.ReadConfirmationTest";
         } else if (mutation.startsWith("r16-lease")) {
             return "protocol.LeaseProtocolTest";
         } else if (mutation.startsWith("r7-policy")) {
