@@ -120,6 +120,12 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- only for dev.handover.spring.integration -->
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-test</artifactId>
       <optional>true</optional>
