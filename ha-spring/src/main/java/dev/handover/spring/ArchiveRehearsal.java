@@ -28,7 +28,7 @@ final class ArchiveRehearsal {
 
     private final ApplicationContext context;
     private final HandoverProperties properties;
-    private final ObjectProvider<ManagedLog> logs;
+    private final Supplier<List<ManagedLog>> logs;
     private final ObjectProvider<ArchiveStore> stores;
     private final Supplier<@Nullable ConfigurationStore> live;
     private IntConsumer exit = System::exit;
@@ -36,7 +36,7 @@ final class ArchiveRehearsal {
     ArchiveRehearsal(
             ApplicationContext context,
             HandoverProperties properties,
-            ObjectProvider<ManagedLog> logs,
+            Supplier<List<ManagedLog>> logs,
             ObjectProvider<ArchiveStore> stores,
             Supplier<@Nullable ConfigurationStore> live) {
         this.context = context;
@@ -57,7 +57,7 @@ final class ArchiveRehearsal {
                         "handover.archive.rehearse",
                         "is true, and there is no archive",
                         "Set handover.archive.store, or define a bean of type ArchiveStore."));
-        List<ManagedLog> all = logs.orderedStream().toList();
+        List<ManagedLog> all = logs.get();
         boolean good = !all.isEmpty();
         ConfigurationStore asked = good ? live.get() : null;
         for (ManagedLog log : all) {

@@ -294,8 +294,10 @@ public final class HandoverAutoConfiguration {
             ObjectProvider<ManagedLog> logs,
             NodeElections elections,
             ObjectProvider<LeaderElection> ofZooKeeper,
-            ObjectProvider<ArchiveRehearsal> rehearsal) {
-        return new HandoverLifecycle(context, properties, () -> elections.and(logs), ofZooKeeper, rehearsal);
+            ObjectProvider<ArchiveRehearsal> rehearsal,
+            ConfigurableListableBeanFactory beans) {
+        return new HandoverLifecycle(
+                context, properties, () -> SharedGroup.after(elections.and(logs), beans), ofZooKeeper, rehearsal);
     }
 
     @Bean
@@ -306,11 +308,12 @@ public final class HandoverAutoConfiguration {
             ObjectProvider<ManagedLog> logs,
             ObjectProvider<ArchiveStore> stores,
             ObjectProvider<ConfigurationStore> store,
-            ObjectProvider<LiveVoters> voters) {
+            ObjectProvider<LiveVoters> voters,
+            ConfigurableListableBeanFactory beans) {
         return new ArchiveRehearsal(
                 context,
                 properties,
-                logs,
+                () -> SharedGroup.after(logs.orderedStream().toList(), beans),
                 stores,
                 () -> properties.voters() == null
                         ? store.getObject()
@@ -336,8 +339,10 @@ public final class HandoverAutoConfiguration {
             ApplicationContext context,
             ApplicationAvailability availability,
             ObjectProvider<ManagedLog> logs,
-            HandoverProperties properties) {
-        return new ReadinessGate(context, availability, logs, properties);
+            HandoverProperties properties,
+            ConfigurableListableBeanFactory beans) {
+        return new ReadinessGate(
+                context, availability, () -> SharedGroup.after(logs.stream().toList(), beans), properties);
     }
 
     @Bean

@@ -76,6 +76,7 @@ public final class HandoverCluster implements ApplicationListener<ApplicationRea
     private final Map<String, CuttableStore> stores = new ConcurrentHashMap<>();
     private final Set<Set<NodeId>> cuts = ConcurrentHashMap.newKeySet();
     private final Map<String, Runnable> paused = new ConcurrentHashMap<>();
+    private volatile @Nullable SharedGroup shared;
 
     HandoverCluster(int peers, GenericApplicationContext context) {
         this.peers = peers;
@@ -354,9 +355,27 @@ public final class HandoverCluster implements ApplicationListener<ApplicationRea
             logs.put(log.group().value(), log.joinOn(node, log.stateMachine()));
         }
         synchronized (this) {
+            if (shared != null) {
+                logs.put(SharedGroup.NAME, shared.joinOn(node));
+            }
             running.put(name, new Peer(node, logs));
         }
         LOG.info("{} runs, with {}", name, logs.keySet());
+    }
+
+    /** Lets all peers have the shared state. They run already if only the test itself injects it. */
+    void share(SharedGroup group) {
+        get(APPLICATION + " in sync in " + SharedGroup.NAME, group.log().awaitInSync(PATIENCE)); // so that it leads
+        List<ReplicatedLog> joined = new ArrayList<>();
+        synchronized (this) {
+            shared = group;
+            running.values().forEach(peer -> {
+                ReplicatedLog log = group.joinOn(peer.node);
+                peer.logs.put(SharedGroup.NAME, log);
+                joined.add(log);
+            });
+        }
+        joined.forEach(log -> get(log + " in sync", log.awaitInSync(PATIENCE)));
     }
 
     /** Returns a state machine from the same bean definition, with a state of its own. */
@@ -393,6 +412,10 @@ public final class HandoverCluster implements ApplicationListener<ApplicationRea
         List<ReplicatedLog> all =
                 new ArrayList<>(context.getBeansOfType(ReplicatedLog.class).values());
         all.addAll(elections());
+        SharedGroup group = shared;
+        if (group != null) {
+            all.add(group.log());
+        }
         return all;
     }
 

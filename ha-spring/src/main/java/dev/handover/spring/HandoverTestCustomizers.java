@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanDefinitionCustomizer;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.MapPropertySource;
@@ -25,6 +26,17 @@ final class HandoverTestCustomizers implements ContextCustomizerFactory {
             Class<?> testClass, List<ContextConfigurationAttributes> attributes) {
         HandoverTest test = TestContextAnnotationUtils.findMergedAnnotation(testClass, HandoverTest.class);
         return test == null ? null : new Customizer(test.peers());
+    }
+
+    /** Passes the group of the shared state to the cluster when its lazy bean is created. */
+    private record Sharing(HandoverCluster cluster) implements BeanPostProcessor {
+        @Override
+        public Object postProcessAfterInitialization(Object bean, String name) {
+            if (bean instanceof SharedGroup group) {
+                cluster.share(group);
+            }
+            return bean;
+        }
     }
 
     /** Adds a cluster to a context. Tests with equal customizers share a context. */
@@ -50,6 +62,7 @@ final class HandoverTestCustomizers implements ContextCustomizerFactory {
             }
             context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("handover-test", properties));
             beans.registerBean("handoverCluster", HandoverCluster.class, () -> cluster);
+            beans.getBeanFactory().addBeanPostProcessor(new Sharing(cluster));
             BeanDefinitionCustomizer afterCluster = definition -> definition.setDependsOn("handoverCluster");
             if (voters == null) {
                 beans.registerBean(

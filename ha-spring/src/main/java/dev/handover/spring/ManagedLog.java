@@ -77,12 +77,29 @@ final class ManagedLog implements ReplicatedLog {
 
     /** Joins the group, unless that has been done. Opens and verifies the log on the disk before it returns. */
     void join() {
+        join(() -> joinOn(node, stateMachine));
+    }
+
+    /** Joins the group with the state machine as it is, and returns the node's own log. */
+    ReplicatedLog joinUnobserved() {
+        join(() -> node.join(group, stateMachine));
+        return joined.join();
+    }
+
+    private void join(Supplier<ReplicatedLog> how) {
         if (joining.compareAndSet(false, true)) {
             try {
-                joined.complete(joinOn(node, stateMachine));
+                joined.complete(how.get());
             } catch (UncheckedIOException e) {
                 throw new InvalidPropertyException("handover.data-directory", e, OWN_DIRECTORY);
             }
+        }
+    }
+
+    /** Lets all calls fail with this reason, unless the group has been joined. */
+    void refuse(String reason) {
+        if (joining.compareAndSet(false, true)) {
+            joined.completeExceptionally(new ReplicaClosedException(reason));
         }
     }
 
@@ -286,10 +303,8 @@ final class ManagedLog implements ReplicatedLog {
 
     @Override
     public void close() {
-        if (joining.compareAndSet(false, true)) {
-            joined.completeExceptionally(new ReplicaClosedException("group " + group + " was never joined by "
-                    + node.id() + ": the application has ended before; use another instance"));
-        }
+        refuse("group " + group + " was never joined by " + node.id()
+                + ": the application has ended before; use another instance");
         ReplicatedLog log = joined();
         if (log != null) {
             log.close();

@@ -3,6 +3,7 @@ package dev.handover.spring;
 import dev.handover.election.LeaderElection;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.shared.SharedState;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -22,11 +23,16 @@ import org.springframework.core.env.Environment;
 final class MissingBeanAnalyzer extends AbstractFailureAnalyzer<NoSuchBeanDefinitionException> {
     private final Environment environment;
     private final boolean configured;
+    private final boolean hasNode;
 
     MissingBeanAnalyzer(BeanFactory beans, Environment environment) {
         this.environment = environment;
-        configured = beans instanceof ListableBeanFactory all
-                && all.getBeanNamesForType(HandoverProperties.class, true, false).length > 0;
+        configured = has(beans, HandoverProperties.class);
+        hasNode = has(beans, HaNode.class);
+    }
+
+    private static boolean has(BeanFactory beans, Class<?> type) {
+        return beans instanceof ListableBeanFactory all && all.getBeanNamesForType(type, true, false).length > 0;
     }
 
     @Override
@@ -34,7 +40,10 @@ final class MissingBeanAnalyzer extends AbstractFailureAnalyzer<NoSuchBeanDefini
         Class<?> wanted = cause.getResolvableType() == null
                 ? null
                 : cause.getResolvableType().resolve();
-        if (wanted != ReplicatedLog.class && wanted != HaNode.class && wanted != LeaderElection.class) {
+        if (wanted != ReplicatedLog.class
+                && wanted != HaNode.class
+                && wanted != LeaderElection.class
+                && wanted != SharedState.class) {
             return null;
         }
         UnsatisfiedDependencyException by = findCause(rootFailure, UnsatisfiedDependencyException.class);
@@ -58,6 +67,14 @@ final class MissingBeanAnalyzer extends AbstractFailureAnalyzer<NoSuchBeanDefini
                     what + "handover.election.path is not set",
                     "Set handover.election.path, for example /jobs/billing.",
                     rootFailure);
+        }
+        if (wanted == SharedState.class) {
+            return hasNode
+                    ? null
+                    : analysis(
+                            what + "there is no node for it, only an election in ZooKeeper",
+                            "Set handover.data-directory, handover.transport.host and handover.transport.port.",
+                            rootFailure);
         }
         if (wanted == HaNode.class) {
             return null;

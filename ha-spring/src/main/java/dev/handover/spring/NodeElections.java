@@ -25,6 +25,7 @@ final class NodeElections implements ApplicationListener<HandoverLifecycle.Joine
     private final LogObservations observations;
     private final Map<String, ManagedLog> all = new TreeMap<>();
     private boolean joined;
+    private volatile boolean hasSharedState;
 
     NodeElections(ObjectProvider<HaNode> node, HandoverProperties properties, LogObservations observations) {
         this.node = node;
@@ -49,12 +50,21 @@ final class NodeElections implements ApplicationListener<HandoverLifecycle.Joine
      * @throws IllegalArgumentException if the name cannot be that of an election
      */
     synchronized ManagedLog get(String name) {
+        if (hasSharedState && name.equals(SharedGroup.NAME)) {
+            throw new IllegalArgumentException("'" + name + "' is the group of the SharedState bean");
+        }
         ManagedLog log = all.computeIfAbsent(
                 name, added -> ManagedLog.ofElection(added, node.getObject(), properties, observations));
         if (joined) { // a bean that was created later
             log.join();
         }
         return log;
+    }
+
+    /** Keeps elections from the group of the shared state. Returns false if one has its name already. */
+    synchronized boolean reserveForSharedState() {
+        hasSharedState = !all.containsKey(SharedGroup.NAME);
+        return hasSharedState;
     }
 
     @Override
@@ -81,11 +91,16 @@ final class NodeElections implements ApplicationListener<HandoverLifecycle.Joine
 
     /**
      * Returns the groups whose leader should get the requests of clients: those with a state machine. If there are
-     * none, these are the elections.
+     * none, these are the elections. The shared state counts only if there is no other group, so that using it does not
+     * change where requests go.
      */
     SortedSet<GroupId> served(HaNode of) {
-        SortedSet<GroupId> groups = new TreeSet<>(of.groups());
+        SortedSet<GroupId> candidates = new TreeSet<>(of.groups());
+        if (hasSharedState && candidates.size() > 1) {
+            candidates.remove(GroupId.of(SharedGroup.NAME));
+        }
+        SortedSet<GroupId> groups = new TreeSet<>(candidates);
         logs().forEach(election -> groups.remove(election.group()));
-        return groups.isEmpty() ? of.groups() : groups;
+        return groups.isEmpty() ? candidates : groups;
     }
 }

@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
@@ -35,7 +35,7 @@ final class ReadinessGate implements GenericApplicationListener {
     private static final Duration FOR_EVER = Duration.ofDays(365);
 
     private final ApplicationContext context;
-    private final ObjectProvider<ManagedLog> logs;
+    private final Supplier<List<ManagedLog>> logs;
     private final boolean learner;
     private final ReentrantLock lock = new ReentrantLock();
     private volatile @Nullable List<ManagedLog> groups;
@@ -56,7 +56,7 @@ final class ReadinessGate implements GenericApplicationListener {
     ReadinessGate(
             ApplicationContext context,
             ApplicationAvailability availability,
-            ObjectProvider<ManagedLog> logs,
+            Supplier<List<ManagedLog>> logs,
             HandoverProperties properties) {
         this.context = context;
         this.logs = logs;
@@ -118,7 +118,7 @@ final class ReadinessGate implements GenericApplicationListener {
     /** Finds the groups. Without any group, this instance counts as caught up. */
     private void begin() {
         if (groups == null) {
-            List<ManagedLog> all = logs.stream().toList();
+            List<ManagedLog> all = logs.get();
             caughtUp = all.isEmpty();
             groups = all;
         }

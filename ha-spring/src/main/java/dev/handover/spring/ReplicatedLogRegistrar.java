@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -82,14 +83,25 @@ final class ReplicatedLogRegistrar implements BeanDefinitionRegistryPostProcesso
      */
     private static void removeOthers(BeanDefinitionRegistry registry, Map<String, String> byGroup) {
         for (String name : registry.getBeanDefinitionNames()) {
-            BeanDefinition log = registry.getBeanDefinition(name);
-            if (ManagedLog.class.getName().equals(log.getBeanClassName())) {
-                ValueHolder group = log.getConstructorArgumentValues().getIndexedArgumentValue(0, null);
-                if (group != null && !byGroup.containsKey(String.valueOf(group.getValue()))) {
-                    registry.removeBeanDefinition(name);
-                }
+            String group = groupOfLog(registry.getBeanDefinition(name));
+            if (group != null && !byGroup.containsKey(group)) {
+                registry.removeBeanDefinition(name);
             }
         }
+    }
+
+    /** Returns whether a state machine of the application has this group. Creates no bean. */
+    static boolean defines(ConfigurableListableBeanFactory beans, String group) {
+        return Stream.of(beans.getBeanDefinitionNames())
+                .anyMatch(name -> group.equals(groupOfLog(beans.getBeanDefinition(name))));
+    }
+
+    /** Returns the group of a log that this class has defined; null for other beans. */
+    private static @Nullable String groupOfLog(BeanDefinition bean) {
+        ValueHolder group = ManagedLog.class.getName().equals(bean.getBeanClassName())
+                ? bean.getConstructorArgumentValues().getIndexedArgumentValue(0, null)
+                : null;
+        return group == null ? null : String.valueOf(group.getValue());
     }
 
     private static String beanNames(ConfigurableListableBeanFactory beans) {

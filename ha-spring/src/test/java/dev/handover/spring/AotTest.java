@@ -11,6 +11,9 @@ import dev.handover.replication.InMemoryConfigurationStore;
 import dev.handover.replication.InMemoryNetwork;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.transport.Transport;
+import dev.handover.shared.SharedMap;
+import dev.handover.shared.SharedState;
+import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -121,14 +124,30 @@ class AotTest {
                 .anyMatch(file -> file.endsWith("ManagedLog__BeanDefinitions.java"));
     }
 
+    @Test
+    void shouldDefineTheSharedStateAsLazyAtBuildTime() throws IOException {
+        String source = FILES.getGeneratedFileContent(
+                Kind.SOURCE, "dev/handover/spring/HandoverSharedStateAutoConfiguration__BeanDefinitions.java");
+        assertThat(source)
+                .containsPattern("\\(SharedGroup.class\\);\\s+beanDefinition.setLazyInit\\(true\\)")
+                .containsPattern("\\(SharedState.class\\);\\s+beanDefinition.setLazyInit\\(true\\)")
+                .doesNotContain("TemporarySharedState");
+    }
+
     @Configuration(proxyBeanMethods = false)
     @ImportAutoConfiguration({
         HandoverAutoConfiguration.class,
         HandoverActuatorAutoConfiguration.class,
         HandoverGuardsAutoConfiguration.class,
-        HandoverMethodsAutoConfiguration.class
+        HandoverMethodsAutoConfiguration.class,
+        HandoverSharedStateAutoConfiguration.class
     })
     static class Application {
+        @Bean
+        SharedMap<String, String> prices(SharedState shared) {
+            return shared.map("prices");
+        }
+
         @Bean
         @HandoverGroup("orders")
         StateMachine book() {

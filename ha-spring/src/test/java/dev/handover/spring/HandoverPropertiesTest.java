@@ -11,6 +11,7 @@ import dev.handover.continuity.Targets;
 import dev.handover.election.LeaderElection;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.shared.SharedState;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -321,6 +323,8 @@ class HandoverPropertiesTest {
 
     record WantsElection(LeaderElection election) {}
 
+    record WantsSharedState(SharedState shared) {}
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -331,15 +335,20 @@ class HandoverPropertiesTest {
         log      | handover.enabled=false            | wants a ReplicatedLog, and handover.enabled is false               | Leave handover.enabled out
         log      | handover.zookeeper.connect-string | wants a ReplicatedLog, and there is none for it: each bean of type | @HandoverGroup
         election | handover.zookeeper.connect-string | wants a LeaderElection, and handover.election.path is not set      | /jobs/billing
+        shared   | a=b                               | wants a SharedState, and Handover is not configured: neither       | handover.voters=self
+        shared   | handover.enabled=false            | wants a SharedState, and handover.enabled is false                 | Leave handover.enabled out
         """)
     void shouldSayWhatIsNotSetWhenABeanOfTheStarterIsWanted(
             String wanted, String property, String problem, String remedy) {
         ConfigurableApplicationContext[] failed = new ConfigurableApplicationContext[1];
         new ApplicationContextRunner()
                 .withInitializer(context -> failed[0] = context)
-                .withConfiguration(AutoConfigurations.of(HandoverAutoConfiguration.class))
+                .withConfiguration(AutoConfigurations.of(
+                        HandoverAutoConfiguration.class, HandoverSharedStateAutoConfiguration.class))
                 .withPropertyValues(property.contains("=") ? property : property + "=127.0.0.1:1")
-                .withUserConfiguration(wanted.equals("log") ? WantsLog.class : WantsElection.class)
+                .withUserConfiguration(
+                        Map.of("log", WantsLog.class, "election", WantsElection.class, "shared", WantsSharedState.class)
+                                .get(wanted))
                 .run(context -> {
                     FailureAnalysis analysis = new MissingBeanAnalyzer(
                                     failed[0].getBeanFactory(), failed[0].getEnvironment())
