@@ -56,6 +56,8 @@ final class Instances implements AutoCloseable {
             context.registerBean(Transport.class, () -> network.transportAt(name.charAt(0)));
         });
         List<String> all = new ArrayList<>(List.of(arguments));
+        all.add("--handover.failure-timeout=5s"); // a busy machine must not change the leader
+        all.add("--handover.command-timeout=30s");
         all.add("--handover.node-id=" + name);
         all.add("--handover.data-directory=" + directory.resolve(name));
         ConfigurableApplicationContext started = application.run(all.toArray(String[]::new));

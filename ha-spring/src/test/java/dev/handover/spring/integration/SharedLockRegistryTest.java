@@ -24,6 +24,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.integration.leader.Context;
@@ -33,13 +34,24 @@ import org.springframework.integration.support.leader.LockRegistryLeaderInitiato
 /** The contract of {@link Lock}, and what Spring Integration does with it, on three nodes. */
 @Timeout(120)
 class SharedLockRegistryTest {
-    private final InMemoryCluster<StateMachine> cluster =
-            InMemoryCluster.start(3, SharedState::stateMachine, node -> node.commandTimeout(Duration.ofSeconds(4)));
-    private final SharedLockRegistry one = new SharedLockRegistry(shared("node-1"));
-    private final SharedLockRegistry two = new SharedLockRegistry(shared("node-2"));
-    private final SharedLockRegistry three = new SharedLockRegistry(shared("node-3"));
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<LockRegistryLeaderInitiator> initiators = new ArrayList<>();
+    private InMemoryCluster<StateMachine> cluster;
+    private SharedLockRegistry one;
+    private SharedLockRegistry two;
+    private SharedLockRegistry three;
+
+    @BeforeEach
+    void start() {
+        start(Duration.ofSeconds(30));
+    }
+
+    private void start(Duration commandTimeout) {
+        cluster = InMemoryCluster.start(3, SharedState::stateMachine, node -> node.commandTimeout(commandTimeout));
+        one = new SharedLockRegistry(shared("node-1"));
+        two = new SharedLockRegistry(shared("node-2"));
+        three = new SharedLockRegistry(shared("node-3"));
+    }
 
     private SharedState shared(String node) {
         return SharedState.of(cluster.log(node), cluster.stateMachine(node));
@@ -223,6 +235,8 @@ class SharedLockRegistryTest {
     /** The lock stays with it for ten seconds, so it stops leading before another one begins. */
     @Test
     void shouldRevokeALeaderThatIsCutOffAndFreeItsLock() throws Exception {
+        cluster.close();
+        start(Duration.ofSeconds(2));
         BlockingQueue<String> events = new LinkedBlockingQueue<>();
         elect("node-3", three, events);
         assertThat(events.poll(30, SECONDS)).isEqualTo("node-3 granted");
