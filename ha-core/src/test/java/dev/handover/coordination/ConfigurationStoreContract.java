@@ -260,6 +260,18 @@ public abstract class ConfigurationStoreContract {
     }
 
     @Test
+    void shouldKeepTheSpareReplica() throws Exception {
+        ConfigurationStore store = connect().store();
+        Configuration next = configuration(1, A).withSpare(1);
+
+        get(store.compareAndSet(GROUP, NOT_EXISTING, next));
+
+        assertThat(store.keepsSpare()).isTrue();
+        assertThat(get(connect().store().read(GROUP)).orElseThrow().configuration())
+                .isEqualTo(next);
+    }
+
+    @Test
     void shouldTellWhichNodesAreThere() throws Exception {
         List<List<Member>> seen = new CopyOnWriteArrayList<>();
         connect().store().membership().watch(seen::add);

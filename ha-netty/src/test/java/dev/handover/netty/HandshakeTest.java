@@ -113,8 +113,8 @@ class HandshakeTest {
     void shouldRefuseAnotherProtocolVersion() throws Exception {
         try (Node a = Node.start("a", true);
                 Stranger later = new Stranger(a.address())) {
-            later.hello("s", "a", "test", UUID.randomUUID(), Wire.MAGIC, 2, 3);
-            assertThat(later.read().text()).contains("s speaks protocol versions 2 to 3, a speaks 1 to 1");
+            later.hello("s", "a", "test", UUID.randomUUID(), Wire.MAGIC, 3, 4);
+            assertThat(later.read().text()).contains("s speaks protocol versions 3 to 4, a speaks 1 to 2");
             assertThat(later.isClosed()).isTrue();
             a.await("rejected", S);
         }

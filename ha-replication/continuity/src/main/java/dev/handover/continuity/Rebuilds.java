@@ -146,7 +146,7 @@ final class Rebuilds {
                 node,
                 event.configuration().epoch(),
                 event.at(),
-                // A replica is added to the in-sync set only when it has everything that was acknowledged.
+                // A replica is added to the in-sync set only when it has caught up.
                 micros == null ? null : new Measured(null, null, micros, 0, 0),
                 node + " came back without its log, and was in sync again with a new one",
                 self);

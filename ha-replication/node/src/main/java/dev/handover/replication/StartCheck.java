@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the data directory with the configuration store, once, before the replica takes part (R12). A replica in the
- * in-sync set has everything that was committed, or with a spare replica everything that it has acknowledged. If it has less, its directory was rolled back or copied, and it must
- * neither lead nor count as a copy. A replica outside that set may have less, because the leader sends it the rest.
+ * in-sync set has everything that was committed, or with a spare replica everything that it has acknowledged. If it has
+ * less, its directory was rolled back or copied, and it must neither lead nor count as a copy. A replica outside that
+ * set may have less, because the leader sends it the rest.
  */
 final class StartCheck {
     private final ReplicaContext replica;

@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map that all instances share. Changes block until they are on the disks of all in-sync replicas. Every method
+ * A map that all instances share. Changes block until they are on the disks of the in-sync replicas. Every method
  * throws a {@link dev.handover.HandoverException} if it fails, and its {@code retry()} says whether the call may be
  * repeated: after an {@link dev.handover.OutcomeUnknownException}, {@link #put} and {@link #remove} can be, but may
  * undo a later change by another instance; before {@link #replace} and {@link #compute}, look at the entry first.

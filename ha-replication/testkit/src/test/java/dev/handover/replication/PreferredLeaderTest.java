@@ -79,7 +79,10 @@ class PreferredLeaderTest {
         assertThat(leads(a)).isTrue();
         cluster.crash("a");
         await("c leads", () -> leads(c));
-        assertThat(c.log().status().configuration().reason()).startsWith("take-over from a");
+        assertThat(c.events())
+                .filteredOn(event -> event instanceof HaEvent.TakeOver step && step.step() == HaEvent.TakeOverStep.WON)
+                .singleElement()
+                .matches(won -> ((HaEvent.TakeOver) won).detail().startsWith("take-over from a"));
         assertThat(c.log().submit(bytes("1")).get(20, TimeUnit.SECONDS)).isEqualTo(bytes("1"));
     }
 

@@ -98,15 +98,16 @@ class SkippedEntryTest {
                 .failedOn();
     }
 
-    /** Those that are out of sync by now wait for a leader. */
+    /** Those that are out of sync by now wait for a leader, and so does the last one of three, which cannot lead alone. */
     private void awaitStopped() throws InterruptedException {
-        await("all in sync stop again", () -> cluster.store.configuration(GROUP).orElseThrow().inSync().stream()
-                .allMatch(replica -> cluster.running
-                                .get(replica.node().value())
-                                .log()
-                                .status()
-                                .role()
-                        == Role.FAULTED));
+        await("those in sync stop again", () -> {
+            Configuration configuration = cluster.store.configuration(GROUP).orElseThrow();
+            long stopped = configuration.inSync().stream()
+                    .map(replica -> cluster.running.get(replica.node().value()).log().status())
+                    .filter(status -> status.role() == Role.FAULTED)
+                    .count();
+            return stopped >= configuration.commitQuorum();
+        });
     }
 
     private Configuration skip(long index, long epoch, String confirmation) throws Exception {

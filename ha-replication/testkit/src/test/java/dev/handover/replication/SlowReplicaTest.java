@@ -4,6 +4,8 @@ import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
@@ -36,6 +38,8 @@ class SlowReplicaTest {
     private static final Duration BUSY = Duration.ofMillis(40);
 
     private final TestCluster cluster = new TestCluster();
+    /** Without a spare replica, writers depend on the removal of a slow one. {@link SpareReplicaTest} has the other case. */
+    private int spare;
 
     @AfterEach
     void close() {
@@ -111,7 +115,7 @@ class SlowReplicaTest {
     }
 
     private List<Running> three() throws Exception {
-        cluster.settings = builder -> builder.failureTimeout(FAILURE_TIMEOUT)
+        cluster.settings = builder -> builder.spare(spare).failureTimeout(FAILURE_TIMEOUT)
                 .commandTimeout(Duration.ofSeconds(20))
                 .sessionTimeout(Duration.ofMinutes(10));
         List<Running> nodes = cluster.startInSync("a", "b", "c");
@@ -273,8 +277,10 @@ class SlowReplicaTest {
         return node.log().status().leader();
     }
 
-    @Test
-    void shouldHandOverAsALeaderWhoseDiskStandsStillInsteadOfRemovingTheOthers() throws Exception {
+    @ParameterizedTest(name = "spare {0}")
+    @ValueSource(ints = {0, 1})
+    void shouldHandOverAsALeaderWhoseDiskStandsStillInsteadOfRemovingTheOthers(int replicas) throws Exception {
+        spare = replicas;
         List<Running> nodes = three();
         Running b = nodes.get(1);
         int before = configurations(b).size();
@@ -290,8 +296,8 @@ class SlowReplicaTest {
                 configurations(b).subList(before, configurations(b).size());
         assertThat(after.get(0).leader().node()).isNotEqualTo(A);
         assertThat(after.get(0).inSync().stream().map(ReplicaId::node))
-                .as("it removed nobody but itself")
-                .containsExactly(B, C);
+                .as("it removed nobody but itself, and that only if commits would wait for it")
+                .containsExactlyElementsOf(replicas == 0 ? List.of(B, C) : List.of(A, B, C));
         assertThat(after).allSatisfy(one -> assertThat(one.inSync().stream().map(ReplicaId::node))
                 .as("the healthy ones stay")
                 .contains(B, C));

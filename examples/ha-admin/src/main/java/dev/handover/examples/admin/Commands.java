@@ -207,7 +207,7 @@ final class Commands {
                     "log skip",
                     "has a group skip the entry at which all of its replicas have stopped",
                     "For when the state machine throws on one command, so that every replica stops, after each restart again. It is"
-                            + " refused unless every in-sync replica has stopped at this entry. Asks for the group's name; restart"
+                            + " refused unless the in-sync replicas have stopped at this entry. Asks for the group's name; restart"
                             + " all nodes afterwards.",
                     all(
                             List.of(
@@ -221,7 +221,8 @@ final class Commands {
             new Command(
                     "force-recover",
                     "begins a new history with this stopped node's log",
-                    "For when every in-sync replica is lost for good. Says what may be lost and asks for the group's name. It"
+                    "For when the in-sync replicas are lost for good: all, or all but one that waits for another. Says what may be lost"
+ + " and asks for the group's name. It"
                             + " refuses when the situation does not call for it. Done once more, it finishes what was begun, or"
                             + " says that it is done already.",
                     all(

@@ -136,6 +136,10 @@ final class KvServer implements AutoCloseable {
                 .snapshotInterval(options.snapshotInterval())
                 .snapshotMarginEntries(options.snapshotMargin())
                 .storage(options.storage());
+        Integer spare = options.spare();
+        if (spare != null) {
+            settings.spare(spare);
+        }
         ArchiveSettings archive = options.archive();
         if (archive != null) {
             settings.archive(archive);

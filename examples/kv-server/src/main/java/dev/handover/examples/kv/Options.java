@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxClients connections of clients at a time
  * @param failureTimeout a silent leader is given up after it
  * @param minInSync writes are refused while fewer replicas are in sync
+ * @param spare number of in-sync replicas that a write does not wait for; null for the group's default
  * @param learner it follows, is never in sync and never leads
  * @param priority how much this node should lead
  * @param snapshotInterval a snapshot is taken so often if something has changed
@@ -67,6 +68,7 @@ record Options(
         int maxClients,
         Duration failureTimeout,
         int minInSync,
+        @Nullable Integer spare,
         boolean learner,
         int priority,
         Duration snapshotInterval,
@@ -83,7 +85,7 @@ record Options(
                     + " --peer HOST:PORT --voters ID=HOST:PORT,...|self"
                     + " | --zookeeper HOST:PORT[,...]|embedded[:PORT]"
                     + " [--zookeeper-username NAME --zookeeper-password FILE]"
-                    + " [--timeout 5s] [--max-clients 10000] [--failure-timeout 500ms] [--min-in-sync 1] [--learner no]"
+                    + " [--timeout 5s] [--max-clients 10000] [--failure-timeout 500ms] [--min-in-sync 1] [--spare 0|1] [--learner no]"
                     + " [--priority 0] [--snapshot-interval 60m] [--snapshot-margin 65536] [--segment-size 64m] [--disk-reserve 64m]"
                     + " [--ops HOST:PORT] [--ops-token FILE] [--ops-tls no] [--tls-certificate FILE --tls-key FILE --tls-trust FILE]"
                     + " [--archive STORE] [--archive-keys FILE] [--rehearse no]";
@@ -111,6 +113,8 @@ record Options(
               --failure-timeout TIME  a leader that is silent for so long is replaced; default 500ms. A dead process is
                                       noticed at once. Too short: pauses cost take-overs
               --min-in-sync N         writes are refused while fewer replicas are in sync; default 1
+              --spare 0|1             1: of three or more replicas, a write does not wait for the slowest; 0: it waits for all;
+                                      default 1, and 0 for data from an earlier preview
               --learner yes|no        yes: this node follows and answers clients that have said READONLY, but is never in sync
                                       and never leads; default no
               --priority N            how much this node should lead, compared with the others, -1000 to 1000; default 0
@@ -153,6 +157,7 @@ record Options(
             "--max-clients",
             "--failure-timeout",
             "--min-in-sync",
+            "--spare",
             "--learner",
             "--priority",
             "--snapshot-interval",
@@ -213,6 +218,7 @@ record Options(
                         "500ms",
                         value -> time(value, Duration.ofMillis(50), Duration.ofMinutes(1))),
                 optional(values, "--min-in-sync", "1", value -> number(value, 1, 100)),
+                values.containsKey("--spare") ? required(values, "--spare", value -> number(value, 0, 1)) : null,
                 optional(values, "--learner", "no", Options::yes),
                 optional(values, "--priority", "0", value -> number(value, -1000, 1000)),
                 optional(

@@ -378,7 +378,7 @@ final class Leadership {
     /** R16: answers reads without a confirmation round if there is a lease. */
     void readLeased(List<Long> readIds) {
         Lease lease = isServing() && agent.proposal() == null && !quorum.awaitsStore() // R6, R25
-                ? state.leases.current(group)
+                ? state.leases.current(group.configuration, quorum.grantedNanos())
                 : null;
         if (lease == null) {
             read(readIds);
@@ -578,6 +578,16 @@ final class Leadership {
         return state.now >= drainDeadlineNanos
                 ? "stopped with entries " + (state.commitIndex + 1) + " to " + state.log.lastIndex() + " uncommitted"
                 : null;
+    }
+
+    /**
+     * Sends the commit index. A spare member cannot take over alone, so this may be its last chance to learn of an
+     * entry at which the state machines of the others stop.
+     */
+    void tellCommit() {
+        if (group.configuration.commitsWithoutOne()) {
+            followers.values().forEach(shipping::heartbeat);
+        }
     }
 
     void sayGoodbye() {

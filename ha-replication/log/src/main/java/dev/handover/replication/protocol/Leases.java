@@ -1,7 +1,6 @@
 package dev.handover.replication.protocol;
 
 import dev.handover.Configuration;
-import dev.handover.replication.protocol.GroupView.Answer;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
@@ -42,17 +41,17 @@ final class Leases {
         }
     }
 
-    /** Returns the current lease, or null if there is none. */
+    /**
+     * Returns the current lease, or null if there is none.
+     *
+     * @param requestedNanos time of the last request that enough members have granted; {@link Long#MIN_VALUE} if there
+     *     is none
+     */
     @Nullable
-    Lease current(GroupView group) {
-        Configuration configuration = group.configuration;
+    Lease current(Configuration configuration, long requestedNanos) {
         long usable = state.options.leases().usable(period(configuration));
-        if (usable == 0) {
-            return null;
-        }
-        long grantedNanos = Math.min( // R16: as many as a commit needs must have granted a lease
-                state.now, group.reached(configuration.inSync(), configuration.commitQuorum(), Answer.GRANT));
-        if (grantedNanos == GroupView.NOTHING || state.now >= grantedNanos + usable) {
+        long grantedNanos = Math.min(state.now, requestedNanos);
+        if (usable == 0 || grantedNanos == Long.MIN_VALUE || state.now >= grantedNanos + usable) {
             return null;
         }
         used = true;

@@ -129,6 +129,11 @@ final class Quorum {
         return reached;
     }
 
+    /** R16: returns the time of the last request for a lease that as many members have granted as a commit needs. */
+    long grantedNanos() {
+        return group.reached(group.configuration.inSync(), group.configuration.commitQuorum(), Answer.GRANT);
+    }
+
     /** R16: returns whether no earlier leader can still rely on a lease. */
     private boolean leasesHaveEnded() {
         return state.grants.lapsed(state.now, group.configuration.leaseNanos()) && state.now >= promisedNanos;

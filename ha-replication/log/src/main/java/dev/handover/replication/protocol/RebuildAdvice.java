@@ -30,6 +30,7 @@ public final class RebuildAdvice {
         return others.isEmpty()
                 ? "Keep the data directory: no other replica is in sync, and an empty one would lose what it holds"
                 : "Start this node with an empty data directory; it is rebuilt from its peers (in sync: " + others
+                        + (configuration.commitsWithoutOne() ? "; the leader or two of them must run" : "")
                         + "). Keep the present one aside until then";
     }
 }

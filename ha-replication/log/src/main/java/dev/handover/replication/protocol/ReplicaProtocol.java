@@ -286,11 +286,11 @@ public final class ReplicaProtocol {
             membership.advance(leading);
             finishStop();
         } catch (Fault fault) {
-            end(fault.why);
+            end(fault.why, event instanceof Event.ApplicationFailed);
         } catch (InvariantViolation violation) {
             end("Invariant broken: " + violation.getMessage()
                     + ". This replica has stopped itself so that nothing wrong spreads; keep its data directory for analysis. "
-                    + RebuildAdvice.of(configuration(), state.self));
+                    + RebuildAdvice.of(configuration(), state.self), false);
         }
         tellStatus();
         membership.tellEnded(); // after the status to which it refers
@@ -536,9 +536,17 @@ public final class ReplicaProtocol {
         }
     }
 
-    /** Stops the replica permanently. What this step has requested before is discarded. */
-    private void end(String why) {
+    /**
+     * Stops the replica permanently. What this step has requested before is discarded.
+     *
+     * @param logIsSound whether the cause is outside the protocol and the disk
+     */
+    private void end(String why, boolean logIsSound) {
         state.effects.clear();
+        Leadership leading = roles.leading();
+        if (leading != null && logIsSound) {
+            leading.tellCommit();
+        }
         roles.fail(why);
         membership.end();
         state.ended = true;

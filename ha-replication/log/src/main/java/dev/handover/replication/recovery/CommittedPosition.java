@@ -21,7 +21,8 @@ import java.util.stream.Collectors;
 
 /**
  * A committed entry of a group, as its leader has recorded it in the configuration store. Every replica of the in-sync
- * set holds it, unless commits do not wait for the slowest one. It is stored in the record {@code committed:GROUP}, about once a second while the group is written to:
+ * set holds it, unless commits do not wait for the slowest one. It is stored in the record {@code committed:GROUP},
+ * about once a second while the group is written to:
  *
  * <pre>
  * format=1
@@ -42,7 +43,7 @@ import java.util.stream.Collectors;
  * @param epoch epoch of the entry
  * @param at when the leader noted it, by its clock
  * @param address host and port at which the leader listens for other nodes; empty if that is not known
- * @param held the committed index that each in-sync replica had acknowledged; empty if all had acknowledged {@code index}
+ * @param held the committed index that each in-sync replica had acknowledged; empty if commits wait for all
  */
 public record CommittedPosition(
         UUID lineage,

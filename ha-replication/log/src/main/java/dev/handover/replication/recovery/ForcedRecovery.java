@@ -30,9 +30,10 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts a new history of a group from a replica that was not in sync (R13), after every in-sync replica was lost
- * permanently. Commands that this replica lacks are lost, and it cannot be determined which they are. {@link #plan}
- * only checks; {@link #carryOut} makes the change. Not thread-safe; blocks.
+ * Starts a new history of a group from a replica that cannot take over by itself (R13): one that was not in sync, or
+ * the only in-sync one that is left of a group whose commits did not wait for all (R26). Commands that this replica
+ * lacks are lost, and it cannot be determined which they are. {@link #plan} only checks;
+ * {@link #carryOut} makes the change. Not thread-safe; blocks.
  *
  * <p>The store is changed first, then the directory. If the process ends between the two, repeat the call.
  */
