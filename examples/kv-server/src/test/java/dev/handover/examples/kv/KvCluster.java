@@ -12,9 +12,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
- * A cluster of kv-server processes and their ZooKeeper, for tests that kill and pause them:
+ * A cluster of kv-server processes, with a ZooKeeper or as their own voters, for tests that kill and pause them:
  *
  * <pre>{@code
  * try (KvCluster cluster = KvCluster.in(directory).nodes(3).start()) {
@@ -83,7 +84,19 @@ public final class KvCluster implements AutoCloseable {
         return placement().zooKeeperHost() + ":" + zooKeeperPort;
     }
 
-    /** ZooKeeper's process, to be killed, paused and resumed. With {@link Builder#embeddedZooKeeper} there is none. */
+    /** Returns whether the nodes are voters, so that there is no ZooKeeper. */
+    public boolean hasVoters() {
+        return options.voters;
+    }
+
+    /** Returns the value of {@code --voters}. */
+    public String voters() {
+        return nodes.stream()
+                .map(node -> node.id() + "=" + placement().host(node.id()) + ":" + node.peerPort())
+                .collect(Collectors.joining(","));
+    }
+
+    /** ZooKeeper's process, to be killed, paused and resumed. With {@link Builder#embeddedZooKeeper} or voters there is none. */
     public JavaProcess zooKeeper() {
         return zooKeeper;
     }
@@ -201,8 +214,14 @@ public final class KvCluster implements AutoCloseable {
         return options.serverOptions;
     }
 
-    String zooKeeperFor(KvNode node) {
-        return options.embedded && node == nodes.get(0) ? "embedded:" + zooKeeperPort : connectString();
+    /** Returns the option that names the configuration store. */
+    List<String> storeFor(KvNode node) {
+        if (options.voters) {
+            return List.of("--voters", voters());
+        }
+        return List.of(
+                "--zookeeper",
+                options.embedded && node == nodes.get(0) ? "embedded:" + zooKeeperPort : connectString());
     }
 
     Path opsToken() {
@@ -210,7 +229,7 @@ public final class KvCluster implements AutoCloseable {
     }
 
     private void startAll() throws IOException {
-        if (!options.embedded) {
+        if (!options.embedded && !options.voters) {
             startZooKeeper();
         }
         if (options.opsPorts) {
@@ -244,6 +263,7 @@ public final class KvCluster implements AutoCloseable {
         private final Path directory;
         private int nodes = 3;
         private boolean embedded;
+        private boolean voters;
         private boolean opsPorts;
         private boolean sideGroups;
         private Placement placement = Placement.LOOPBACK;
@@ -286,6 +306,12 @@ public final class KvCluster implements AutoCloseable {
         /** ZooKeeper runs within the first node. */
         public Builder embeddedZooKeeper() {
             embedded = true;
+            return this;
+        }
+
+        /** Whether all nodes are voters instead of using a ZooKeeper; default false. */
+        public Builder voters(boolean allVote) {
+            voters = allVote;
             return this;
         }
 

@@ -2,6 +2,7 @@ package dev.handover.examples.kv;
 
 import dev.handover.GroupId;
 import dev.handover.HandoverException;
+import dev.handover.NodeId;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +31,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * write GROUP WRITER NUMBER    answered, when its outcome is known, by: GROUP WRITER NUMBER ok|refused|unknown
  * state                        answered by a line for each group: IN-SYNC-HERE IN-SYNC STATE; see {@link SideState}
+ * voters                       answered by the names of the missing voters, in one line
  * </pre>
  */
 public final class SideGroups implements AutoCloseable {
@@ -40,9 +43,11 @@ public final class SideGroups implements AutoCloseable {
 
     private final List<SideState> states = new ArrayList<>();
     private final List<ReplicatedLog> logs = new ArrayList<>();
+    private final HaNode node;
     private final ServerSocket listener;
 
-    private SideGroups(ServerSocket listener) {
+    private SideGroups(HaNode node, ServerSocket listener) {
+        this.node = node;
         this.listener = listener;
     }
 
@@ -53,7 +58,7 @@ public final class SideGroups implements AutoCloseable {
 
     static SideGroups join(HaNode node, Consumer<String> fault) throws IOException {
         InetAddress host = node.address().getAddress();
-        SideGroups groups = new SideGroups(new ServerSocket(Integer.getInteger(PORT), 0, host));
+        SideGroups groups = new SideGroups(node, new ServerSocket(Integer.getInteger(PORT), 0, host));
         for (String name : names()) {
             SideState state = new SideState();
             ReplicatedLog log = node.join(GroupId.of(name), state);
@@ -97,6 +102,8 @@ public final class SideGroups implements AutoCloseable {
                     for (int i = 0; i < COUNT; i++) {
                         say(out, state(i));
                     }
+                } else if (line.equals("voters")) {
+                    say(out, missingVoters());
                 } else {
                     write(line.split(" "), out);
                 }
@@ -106,6 +113,13 @@ public final class SideGroups implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private String missingVoters() {
+        return node.voterStatus().stream()
+                .flatMap(status -> status.missing().keySet().stream())
+                .map(NodeId::value)
+                .collect(Collectors.joining(" "));
     }
 
     private String state(int group) throws InterruptedException, ExecutionException {

@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 final class Damage {
     private static final String LOST_AND_FOUND = "lost+found"; // of ext4
 
+    private static final String VOTER = "_voter";
+
     /** Before the first frame. */
     private static final long JOURNAL_HEAD = 8192;
 
@@ -39,6 +41,29 @@ final class Damage {
     /** The same of the journal. */
     static String spoilJournal(Path data, Random random) throws IOException {
         return spoil(data, journals(data), random);
+    }
+
+    /** Damages the voter's file in the same ways. One flipped bit costs nothing, because the file has two halves. */
+    static String spoilVoter(Path data, Random random) throws IOException {
+        return spoil(data, named(voter(data), "registers-\\d+"), random);
+    }
+
+    /** Returns the voter's directory in that of a node. */
+    static Path voter(Path data) {
+        return data.resolve(VOTER);
+    }
+
+    /** Returns the files that the voter has set aside as damaged or old. */
+    static List<Path> setAsideByVoter(Path data) throws IOException {
+        return named(voter(data), "aside-registers-\\d+");
+    }
+
+    private static List<Path> named(Path directory, String pattern) throws IOException {
+        return !Files.isDirectory(directory)
+                ? List.of()
+                : entries(directory).stream()
+                        .filter(file -> file.getFileName().toString().matches(pattern))
+                        .toList();
     }
 
     private static List<Path> journals(Path data) throws IOException {
@@ -112,8 +137,11 @@ final class Damage {
         }
     }
 
-    /** What an operator throws away once the replica is in sync again. */
+    /** What an operator throws away once the replica is in sync and the voter votes again. */
     static void removeDamagedLogs(Path data) throws IOException {
+        for (Path file : setAsideByVoter(data)) {
+            Files.delete(file);
+        }
         for (Path group : entries(data)) {
             if (Files.isDirectory(group) && !group.endsWith(LOST_AND_FOUND)) {
                 deleteAll(group, entry -> entry.getFileName().toString().startsWith("damaged-"));

@@ -88,6 +88,15 @@ final class History {
         return Duration.ofNanos(slowestNanos.get());
     }
 
+    /** Returns the number of acknowledged writes that were sent after this time. */
+    long acknowledgedWritesSentAfter(long nanos) {
+        return operations.stream()
+                .filter(operation ->
+                        !operation.isUnknown() && !operation.input().isRead())
+                .filter(operation -> operation.invoked() - nanos > 0)
+                .count();
+    }
+
     /** The longest time within these bounds in which no write was acknowledged to anybody. */
     Duration longestGap(long fromNanos, long toNanos) {
         List<Long> times = new ArrayList<>();

@@ -1,33 +1,21 @@
 package dev.handover.examples.kv.system;
 
-import dev.handover.Configuration;
-import dev.handover.GroupId;
-import dev.handover.coordination.VersionedConfiguration;
-import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.examples.kv.KvCluster;
 import dev.handover.examples.kv.KvNode;
-import dev.handover.examples.kv.SideGroups;
 import dev.handover.examples.kv.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 
-/** Begins faults and ends them. Several may last at a time, on different nodes. One thread. */
+/** Begins faults and ends them. Several may last at a time, on different nodes. At most one of them destroys files. It does so when it ends, and it must end last. One thread. */
 final class Mischief implements AutoCloseable {
-    private static final List<GroupId> GROUPS = Stream.concat(Stream.of("kv"), SideGroups.names().stream())
-            .map(GroupId::of)
-            .toList();
-    private static final Duration REMOVED = Duration.ofSeconds(15);
+    private static final Duration BACK = Duration.ofSeconds(30);
     static final long RESERVE_BYTES = 1 << 20;
     static final long SEGMENT_BYTES = 256 << 10;
 
@@ -45,13 +33,15 @@ final class Mischief implements AutoCloseable {
     private final Random random;
     private final boolean patient;
     private final Timeline timeline;
-    private final ZooKeeperConfigurationStore store;
+    private final OtherCopies others;
     private final List<Ongoing> ongoing = new ArrayList<>();
 
     /** Nodes whose process was ended here and not started again. */
     private final Set<KvNode> down = new HashSet<>();
 
     private int killedWithJournal;
+    private int harmDone;
+    private int harmLeftOut;
 
     /**
      * @param network null if links cannot be cut
@@ -64,22 +54,23 @@ final class Mischief implements AutoCloseable {
             NodeDisks disks,
             Random random,
             boolean patient,
-            Timeline timeline) {
+            Timeline timeline)
+            throws IOException {
         this.cluster = cluster;
         this.network = network;
         this.disks = disks;
         this.random = random;
         this.patient = patient;
         this.timeline = timeline;
-        store = ZooKeeperConfigurationStore.builder(cluster.connectString())
-                .operationTimeout(Duration.ofSeconds(2))
-                .build();
+        others = new OtherCopies(cluster);
     }
 
     /** All that can be done here. */
     List<SoakFault> possible() {
         List<SoakFault> possible = new ArrayList<>(List.of(SoakFault.values()));
-        possible.removeIf(fault -> fault.needsNetwork() && network == null
+        SoakStore store = cluster.hasVoters() ? SoakStore.VOTERS : SoakStore.ZOOKEEPER;
+        possible.removeIf(fault -> !fault.fits(store)
+                || fault.needsNetwork() && network == null
                 || fault == SoakFault.DISK_FULL && disks == null
                 || fault == SoakFault.DISK_STALLED && (disks == null || !disks.canFreeze()));
         return possible;
@@ -124,7 +115,9 @@ final class Mischief implements AutoCloseable {
         }
         KvNode leader = free.stream().filter(KvNode::leads).findFirst().orElse(null);
         KvNode victim = leader != null && random.nextBoolean() ? leader : free.get(random.nextInt(free.size()));
-        Ongoing begun = begin(fault, victim, victim == leader, free);
+        Ongoing begun = fault == SoakFault.VOTERS_AWAY
+                ? takeVotersAway(free, leader)
+                : begin(fault, victim, victim == leader, free);
         if (begun != null) {
             ongoing.add(begun);
         }
@@ -142,13 +135,7 @@ final class Mischief implements AutoCloseable {
             }
             case KILL_ALL -> {
                 timeline.add("kill all of %s", free);
-                for (KvNode node : free) {
-                    ProcessHandle.of(node.process().pid()).ifPresent(ProcessHandle::destroyForcibly);
-                }
-                for (KvNode node : free) {
-                    node.kill();
-                    killed(node);
-                }
+                killAtOnce(free);
                 yield new Ongoing(fault, Set.copyOf(free), leads, millis(500), () -> {
                     for (KvNode node : free) {
                         start(node);
@@ -161,7 +148,7 @@ final class Mischief implements AutoCloseable {
                 yield one(fault, victim, leads, millis(2000), () -> start(victim));
             }
             case SHORT_PAUSE, PAUSE -> {
-                int millis = fault == SoakFault.PAUSE ? 600 + millis(5000) : 50 + millis(350);
+                int millis = fault == SoakFault.PAUSE ? aboveTimeout() : 50 + millis(350);
                 timeline.add("pause %s for %d ms", who, millis);
                 victim.process().pause();
                 yield one(fault, victim, leads, millis, () -> victim.process().resume());
@@ -180,10 +167,11 @@ final class Mischief implements AutoCloseable {
                 yield new Ongoing(fault, Set.of(), false, millis, () -> cluster.zooKeeper()
                         .resume());
             }
+            case VOTERS_AWAY -> throw new IllegalArgumentException(fault + " has two victims");
             case CUT -> {
                 timeline.add("cut %s off", who);
                 network.cut(victim.id());
-                yield one(fault, victim, leads, 600 + millis(5000), network::heal);
+                yield one(fault, victim, leads, aboveTimeout(), network::heal);
             }
             case CUT_FROM_PEERS -> {
                 timeline.add("cut %s off from its peers", who);
@@ -192,7 +180,7 @@ final class Mischief implements AutoCloseable {
                         network.cut(victim.id(), peer.id());
                     }
                 }
-                yield one(fault, victim, leads, 600 + millis(5000), network::heal);
+                yield one(fault, victim, leads, aboveTimeout(), network::heal);
             }
             case CUT_FROM_ZOOKEEPER -> {
                 timeline.add("cut %s off from ZooKeeper", who);
@@ -202,7 +190,7 @@ final class Mischief implements AutoCloseable {
             }
             case ONE_WAY -> {
                 timeline.add("cut one way: %s", cutSomeWays());
-                yield new Ongoing(fault, Set.of(), leads, 600 + millis(5000), network::heal);
+                yield new Ongoing(fault, Set.of(), leads, aboveTimeout(), network::heal);
             }
             case SLOW -> {
                 String how = network.slowDown(victim.id());
@@ -217,6 +205,12 @@ final class Mischief implements AutoCloseable {
                 long left = random.nextBoolean() ? 0 : (long) (random.nextDouble() * (RESERVE_BYTES + SEGMENT_BYTES));
                 timeline.add("fill the disk of %s but for %d bytes", who, left);
                 disks.fill(victim.id(), left);
+                if (cluster.hasVoters() && random.nextInt(3) == 0) {
+                    // a running voter rarely needs more room, but one that starts writes a new file
+                    timeline.add("kill %s, to start it on the full disk", victim);
+                    killAtOnce(List.of(victim));
+                    start(victim);
+                }
                 yield one(fault, victim, leads, 1000 + millis(9000), () -> disks.free(victim.id()));
             }
             case DISK_STALLED -> {
@@ -224,7 +218,7 @@ final class Mischief implements AutoCloseable {
                 disks.freeze(victim.id());
                 yield one(fault, victim, leads, millis(4000), () -> disks.thaw(victim.id()));
             }
-            case DAMAGE, DAMAGE_JOURNAL, WIPE -> {
+            case DAMAGE, DAMAGE_JOURNAL, DAMAGE_VOTER, WIPE -> {
                 boolean inOrder = random.nextBoolean() && fault != SoakFault.DAMAGE_JOURNAL;
                 timeline.add("%s %s, to do harm to its disk", inOrder ? "stop" : "kill", who);
                 if (inOrder) {
@@ -235,27 +229,24 @@ final class Mischief implements AutoCloseable {
                 }
                 yield one(fault, victim, leads, millis(1500), () -> {
                     if (othersHoldEverything(victim)) {
-                        if (fault == SoakFault.WIPE) {
-                            Damage.wipe(victim.data());
-                            timeline.add("wiped the disk of %s", victim);
-                        } else {
-                            String what = fault == SoakFault.DAMAGE
-                                    ? Damage.spoilLog(victim.data(), random)
-                                    : Damage.spoilJournal(victim.data(), random);
-                            timeline.add("%s of %s", what, victim);
-                        }
+                        timeline.add("%s of %s", harm(fault, victim.data()), victim);
                     }
                     start(victim);
                 });
             }
-            case ROLLBACK -> {
+            case ROLLBACK, ROLLBACK_VOTER -> {
                 timeline.add("stop %s and copy its directory", who);
                 stop(victim);
                 Path copy = cluster.directory().resolve("copy-" + victim);
                 Damage.wipe(copy);
                 Damage.copy(victim.data(), copy);
                 start(victim);
-                yield one(fault, victim, leads, 500 + millis(2000), () -> rollBack(victim, copy));
+                yield one(
+                        fault,
+                        victim,
+                        leads,
+                        500 + millis(2000),
+                        () -> rollBack(victim, copy, fault == SoakFault.ROLLBACK_VOTER));
             }
         };
     }
@@ -270,6 +261,16 @@ final class Mischief implements AutoCloseable {
     /** How many of the processes that were killed had logs in their journal. */
     int killedWithJournal() {
         return killedWithJournal;
+    }
+
+    /** Returns how many faults have destroyed files. */
+    int harmDone() {
+        return harmDone;
+    }
+
+    /** Returns how many faults have not done so, because it could have cost data. */
+    int harmLeftOut() {
+        return harmLeftOut;
     }
 
     private Ongoing transfer(List<KvNode> free) throws IOException {
@@ -294,7 +295,7 @@ final class Mischief implements AutoCloseable {
                     cut.add(from + " to " + to);
                 }
             }
-            if (random.nextInt(6) == 0) {
+            if (!cluster.hasVoters() && random.nextInt(6) == 0) {
                 network.cutFromZooKeeper(from.id());
                 cut.add(from + " to ZooKeeper");
             }
@@ -308,10 +309,61 @@ final class Mischief implements AutoCloseable {
         return String.join(", ", cut);
     }
 
-    /** The old directory comes back: the replica must refuse it, and is rebuilt from nothing. */
-    private void rollBack(KvNode victim, Path copy) throws Exception {
-        if (!isInSync(victim)) {
+    /** Kills or pauses two of the three voters at the same time. */
+    private Ongoing takeVotersAway(List<KvNode> free, KvNode leader) throws IOException {
+        if (free.size() < 2) {
+            return null;
+        }
+        List<KvNode> away = new ArrayList<>(free);
+        Collections.shuffle(away, random);
+        List<KvNode> two = List.copyOf(away.subList(0, 2));
+        List<KvNode> killed = two.subList(0, random.nextInt(3));
+        List<KvNode> paused = two.subList(killed.size(), 2);
+        timeline.add("take two voters away: kill %s, pause %s", killed, paused);
+        paused.forEach(node -> node.process().pause());
+        killAtOnce(killed);
+        // sometimes for longer than the 10 s after which voters forget a node that is not connected
+        int millis = patient && random.nextInt(4) == 0 ? 12_000 : 1000 + millis(5000);
+        return new Ongoing(
+                SoakFault.VOTERS_AWAY, Set.copyOf(two), leader != null && two.contains(leader), millis, () -> {
+                    paused.forEach(node -> node.process().resume());
+                    for (KvNode node : killed) {
+                        start(node);
+                    }
+                });
+    }
+
+    private void killAtOnce(List<KvNode> nodes) throws IOException {
+        for (KvNode node : nodes) {
+            ProcessHandle.of(node.process().pid()).ifPresent(ProcessHandle::destroyForcibly);
+        }
+        for (KvNode node : nodes) {
+            node.kill();
+            killed(node);
+        }
+    }
+
+    private String harm(SoakFault fault, Path data) throws IOException {
+        return switch (fault) {
+            case DAMAGE -> Damage.spoilLog(data, random);
+            case DAMAGE_JOURNAL -> Damage.spoilJournal(data, random);
+            case DAMAGE_VOTER -> Damage.spoilVoter(data, random);
+            case WIPE -> {
+                Damage.wipe(data);
+                yield "wiped the disk";
+            }
+            default -> throw new IllegalArgumentException(fault + " does no harm to files");
+        };
+    }
+
+    /**
+     * Puts the old directory back, or only that of the voter. The voter must set its file aside. The replicas must
+     * refuse old logs, and are rebuilt from nothing.
+     */
+    private void rollBack(KvNode victim, Path copy, boolean onlyVoter) throws Exception {
+        if (!isBack(victim)) {
             timeline.add("no directory is rolled back: nothing has happened since the copy");
+            harmLeftOut++;
             return;
         }
         stop(victim);
@@ -319,10 +371,18 @@ final class Mischief implements AutoCloseable {
             start(victim);
             return;
         }
-        Damage.wipe(victim.data());
-        Damage.copy(copy, victim.data());
-        timeline.add("rolled the directory of %s back", victim);
+        Path target = onlyVoter ? Damage.voter(victim.data()) : victim.data();
+        Damage.wipe(target);
+        Damage.copy(onlyVoter ? Damage.voter(copy) : copy, target);
+        timeline.add("rolled %s back", cluster.directory().relativize(target));
         start(victim);
+        if (onlyVoter) {
+            Waiting.until(
+                    victim + " sets the old file of its voter aside",
+                    SystemTest.SOON,
+                    () -> !Damage.setAsideByVoter(victim.data()).isEmpty());
+            return;
+        }
         Waiting.until(victim + " refuses a directory that was rolled back", SystemTest.SOON, () -> !victim.isAlive());
         down.add(victim);
         int code = victim.process().awaitExit(SystemTest.SOON);
@@ -334,41 +394,40 @@ final class Mischief implements AutoCloseable {
         start(victim);
     }
 
-    private static boolean isInSync(KvNode node) {
+    /** Voters recognise an old file only if they have seen its voter vote after a later start. */
+    private boolean isBack(KvNode node) {
         try {
             Waiting.until(
-                    node + " is in sync",
-                    REMOVED,
-                    () -> "1".equals(node.info().get("self_in_sync")) && SideLoad.isInSync(node));
+                    node + " is in sync, and all voters vote",
+                    BACK,
+                    () -> "1".equals(node.info().get("self_in_sync"))
+                            && SideLoad.isInSync(node)
+                            && SideLoad.allVote(cluster));
             return true;
         } catch (AssertionError e) {
             return false;
         }
     }
 
-    /**
-     * Whether configurations of all groups made by another leader no longer count on the stopped victim's copy, so that what is done to it can cost nothing. A compare-and-set of the victim's
-     * that is still on its way cannot change that any more.
-     */
+    /** Returns whether the files of the stopped victim may be destroyed. */
     private boolean othersHoldEverything(KvNode victim) {
-        try {
-            for (GroupId group : GROUPS) {
-                Waiting.until("a configuration of " + group + " without " + victim, REMOVED, () -> configuration(group)
-                        .filter(found -> !found.leader().node().value().equals(victim.id()))
-                        .filter(found -> found.inSync().stream()
-                                .noneMatch(replica -> replica.node().value().equals(victim.id())))
-                        .isPresent());
-            }
-            return true;
-        } catch (AssertionError e) {
-            timeline.add("no harm is done to %s: the others do not go on without it", victim);
+        if (!ongoing.isEmpty()) {
+            throw new IllegalStateException("files are destroyed only after all other faults have ended: " + ongoing);
+        }
+        String missing = others.awaitComplete(victim);
+        if (missing != null) {
+            timeline.add("no harm is done to %s: %s", victim, missing);
+            harmLeftOut++;
             return false;
         }
+        harmDone++;
+        return true;
     }
 
-    private Optional<Configuration> configuration(GroupId group)
-            throws InterruptedException, TimeoutException, ExecutionException {
-        return store.read(group).get(3, TimeUnit.SECONDS).map(VersionedConfiguration::configuration);
+    /** Stops the node in order and starts it again, as an operator does whose voter is silent. */
+    void restart(KvNode node) throws IOException {
+        stop(node);
+        start(node);
     }
 
     private void stop(KvNode node) {
@@ -390,6 +449,10 @@ final class Mischief implements AutoCloseable {
         return new Ongoing(fault, Set.of(victim), leads, millis, end);
     }
 
+    private int aboveTimeout() {
+        return SoakFault.FAILURE_TIMEOUT_MILLIS + 100 + millis(5000);
+    }
+
     private int millis(int below) {
         return random.nextInt(below);
     }
@@ -403,6 +466,6 @@ final class Mischief implements AutoCloseable {
 
     @Override
     public void close() {
-        store.close();
+        others.close();
     }
 }

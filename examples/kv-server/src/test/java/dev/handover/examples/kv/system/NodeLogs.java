@@ -6,8 +6,10 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,7 +23,19 @@ final class NodeLogs {
     /** Errors that disk faults and refused directories cause, and an orderly stop while ZooKeeper is away: its client says, too, that the end of the session was not confirmed. */
     private static final Pattern EXPECTED =
             Pattern.compile("has stopped itself and ends with 3: (?!Invariant)|Not closed within \\d+ s: stops as it is"
-                    + "|ClientCnxn - Timeout error occurred for the packet .* header:: \\d+,-11 ");
+                    + "|ClientCnxn - Timeout error occurred for the packet .* header:: \\d+,-11 "
+                    + "|(the voter of this node is silent|cannot start): .*No space left");
+
+    private static final Pattern SILENT = Pattern.compile("\\[(\\w+)] the voter of this node is silent");
+
+    /** Counted only if they occur, because they need voters. */
+    private static final Map<String, Pattern> COUNTED_OF_VOTERS = Map.of(
+            "voters' files set aside",
+            Pattern.compile("is damaged, or an old copy"),
+            "voters silent for a full disk",
+            SILENT,
+            "starts refused for a full disk",
+            Pattern.compile("cannot start: .*No space left"));
 
     static final String JOURNALS = "journals made";
 
@@ -48,6 +62,7 @@ final class NodeLogs {
     private final Map<KvNode, Long> read = new HashMap<>();
     private final Map<String, String> leaders = new TreeMap<>();
     private final Map<String, Integer> counts = new TreeMap<>();
+    private final Set<String> silent = new HashSet<>();
     private final List<String> findings = new ArrayList<>();
 
     /** Reads what is new. */
@@ -88,6 +103,20 @@ final class NodeLogs {
         }
         COUNTED.forEach(
                 (name, pattern) -> counts.merge(name, pattern.matcher(line).find() ? 1 : 0, Integer::sum));
+        COUNTED_OF_VOTERS.forEach((name, pattern) -> {
+            if (pattern.matcher(line).find()) {
+                counts.merge(name, 1, Integer::sum);
+            }
+        });
+        Matcher voter = SILENT.matcher(line);
+        if (voter.find()) {
+            silent.add(voter.group(1));
+        }
+    }
+
+    /** Returns whether the voter of this node has fallen silent since the last call. */
+    boolean takeSilence(String node) {
+        return silent.remove(node);
     }
 
     /** What must not happen. */

@@ -116,6 +116,25 @@ final class SideLoad implements AutoCloseable {
         return states(node).stream().allMatch(state -> state.startsWith("true "));
     }
 
+    /** Returns the voters that do not vote, as this node sees it; none with ZooKeeper. */
+    static List<String> missingVoters(KvNode node) throws IOException {
+        try (Connection connection = new Connection(node)) {
+            connection.send("voters\n");
+            String line = connection.line();
+            return line.isEmpty() ? List.of() : List.of(line.split(" "));
+        }
+    }
+
+    /** Returns whether every node sees every voter vote; true with ZooKeeper. */
+    static boolean allVote(KvCluster cluster) throws IOException {
+        for (KvNode node : cluster.nodes()) {
+            if (!missingVoters(node).isEmpty()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Everything that was ever acknowledged is there once, on every replica. The clients have been stopped. */
     void check() {
         List<String> states = Audit.sameEverywhere(cluster, SideLoad::states);

@@ -14,6 +14,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,7 @@ final class Soak implements AutoCloseable {
     private static final Duration ROUND = Duration.ofSeconds(40);
 
     /** Everybody is back in sync after a fault. The starts of processes are in it, and a busy machine. */
-    private static final Duration RECOVERY = Duration.ofSeconds(60);
+    private static final Duration RECOVERY = Duration.ofSeconds(60).multipliedBy(SoakFault.SLOWER);
 
     private static final int KEYS_PER_READ = 50;
     private static final int MOST_AT_A_TIME = 3;
@@ -40,6 +41,9 @@ final class Soak implements AutoCloseable {
     private final Random random;
     private final long seed;
     private final Duration time;
+    /** Whether there is time for long faults. */
+    private final boolean patient;
+
     private final Timeline timeline = new Timeline();
     private final NodeLogs logs = new NodeLogs();
     private final Map<String, String> ledger = new LinkedHashMap<>();
@@ -53,11 +57,12 @@ final class Soak implements AutoCloseable {
     private int rounds;
 
     /** Starts a cluster of so many nodes, for a soak of that time. */
-    Soak(Path directory, int nodes, long seed, Duration time, SoakSummary summary) throws IOException {
+    Soak(Path directory, int nodes, SoakStore store, long seed, Duration time, SoakSummary summary) throws IOException {
         this.directory = directory;
         this.summary = summary;
         this.seed = seed;
         this.time = time;
+        patient = time.compareTo(ROUND) >= 0;
         random = new Random(seed);
         List<String> names = List.of("a", "b", "c", "d", "e").subList(0, nodes);
         List<String> missing = new ArrayList<>();
@@ -68,30 +73,37 @@ final class Soak implements AutoCloseable {
         network = refused == null ? NetworkNamespaces.build(names) : null;
         NodeDisks mounted = null;
         KvCluster started = null;
+        Mischief prepared = null;
         try {
             mounted = NodeDisks.mount(directory, names, missing);
             started = KvCluster.in(directory)
                     .nodes(nodes)
+                    .voters(store == SoakStore.VOTERS)
                     .sideGroups()
                     .placement(network == null ? Placement.LOOPBACK : network)
                     .serverOptions(
                             "--timeout", SystemTest.COMMAND_TIMEOUT.toSeconds() + "s",
+                            "--failure-timeout", SoakFault.FAILURE_TIMEOUT_MILLIS + "ms",
                             "--snapshot-interval", "2s",
                             "--snapshot-margin", "1000",
                             "--segment-size", Mischief.SEGMENT_BYTES / 1024 + "k",
                             "--disk-reserve", Mischief.RESERVE_BYTES / 1024 + "k")
                     .start();
+            prepared = new Mischief(started, network, mounted, random, patient, timeline);
         } finally {
             disks = mounted;
             cluster = started;
-            if (cluster == null) {
+            mischief = prepared;
+            if (mischief == null) {
+                if (cluster != null) {
+                    cluster.close();
+                }
                 closeSurroundings();
             }
         }
         side = new SideLoad(cluster);
-        mischief = new Mischief(cluster, network, disks, random, time.compareTo(ROUND) >= 0, timeline);
         missing.forEach(what -> SystemTest.LOG.warn("{} nodes: {}", nodes, what));
-        summary.begin(nodes, seed, disks == null ? "the file system of the test" : disks.kind(), missing);
+        summary.begin(nodes, store, seed, disks == null ? "the file system of the test" : disks.kind(), missing);
     }
 
     /** Goes on for its time, and to the end of the round. */
@@ -106,6 +118,7 @@ final class Soak implements AutoCloseable {
             throw finding(e);
         } finally {
             summary.sideGroups(side.toString(), mischief.killedWithJournal());
+            summary.harm(mischief.harmDone(), mischief.harmLeftOut());
             summary.end(rounds, timeline.age(), logs);
             keepLogs(Path.of("target", "soak-logs", cluster.nodes().size() + "-nodes"));
         }
@@ -161,10 +174,12 @@ final class Soak implements AutoCloseable {
         }
         List<Mischief.Ongoing> ends = new ArrayList<>(begun);
         Collections.shuffle(ends, random);
+        ends.sort(Comparator.comparing(fault -> fault.fault().damages())); // files are destroyed last
         for (Mischief.Ongoing fault : ends) {
-            rest(fault.millis());
-            checkAlive(begun);
-            mischief.end(fault);
+            end(fault, begun);
+        }
+        if (patient && ends.get(ends.size() - 1).fault().damages() && random.nextInt(3) == 0) {
+            disturbRebuild(begun);
         }
         long ended = System.nanoTime();
         recover(begun);
@@ -188,6 +203,68 @@ final class Soak implements AutoCloseable {
         }
     }
 
+    /** Lets the fault last for its time, and ends it. */
+    private void end(Mischief.Ongoing fault, List<Mischief.Ongoing> begun) throws Exception {
+        long since = System.nanoTime();
+        rest(fault.millis());
+        checkAlive(begun);
+        if (fault.fault() == SoakFault.VOTERS_AWAY && begun.size() == 1) {
+            checkSurvivor(fault, since);
+        }
+        if (fault.fault().damages()) {
+            startAgain(without(fault), begun);
+        }
+        mischief.end(fault);
+    }
+
+    private List<KvNode> without(Mischief.Ongoing fault) {
+        return cluster.nodes().stream()
+                .filter(node -> !fault.victims().contains(node))
+                .toList();
+    }
+
+    /** One of three voters cannot shrink the in-sync set, so it commits only if it was alone in that set before. */
+    private void checkSurvivor(Mischief.Ongoing fault, long sinceNanos) throws IOException {
+        long writes = load.history().acknowledgedWritesSentAfter(sinceNanos);
+        if (writes > 0) {
+            KvNode survivor = without(fault).get(0);
+            assertThat(survivor.info())
+                    .as("%s, which has acknowledged %d writes without %s", survivor, writes, fault.victims())
+                    .containsEntry("in_sync_count", "1");
+            timeline.add("%s was the only in-sync replica, and has acknowledged %d writes", survivor, writes);
+        }
+    }
+
+    /** Adds a fault that destroys nothing while a node is getting its data and its vote again. */
+    private void disturbRebuild(List<Mischief.Ongoing> begun) throws Exception {
+        List<SoakFault> harmless = new ArrayList<>(mischief.possible());
+        harmless.removeIf(SoakFault::damages);
+        rest(random.nextInt(3000));
+        startAgain(cluster.nodes(), begun);
+        Mischief.Ongoing fault = mischief.begin(harmless.get(random.nextInt(harmless.size())));
+        if (fault != null) {
+            begun.add(fault);
+            end(fault, begun);
+        }
+    }
+
+    /** Does what an operator does after a disk was full: starts nodes that have ended, or whose voter is silent. */
+    private void startAgain(List<KvNode> nodes, List<Mischief.Ongoing> faults) throws IOException {
+        checkAlive(faults);
+        logs.follow(nodes);
+        for (KvNode node : nodes) {
+            boolean silent = logs.takeSilence(node.id());
+            if (mischief.isDown(node)) {
+                timeline.add("start %s again", node);
+                node.start();
+                mischief.isUp(node);
+            } else if (silent) {
+                timeline.add("restart %s, whose voter is silent", node);
+                mischief.restart(node);
+            }
+        }
+    }
+
     /** Every kind in turn, in random order. */
     private SoakFault draw() {
         if (deck.isEmpty()) {
@@ -204,16 +281,12 @@ final class Soak implements AutoCloseable {
     private void recover(List<Mischief.Ongoing> faults) {
         int all = cluster.nodes().size();
         try {
-            Waiting.until("all " + all + " replicas in sync", RECOVERY, () -> {
-                checkAlive(faults);
-                for (KvNode node : cluster.nodes()) {
-                    if (!node.isAlive()) {
-                        timeline.add("start %s again", node);
-                        node.start();
-                        mischief.isUp(node);
-                    }
-                }
-                return cluster.saysInSync(all) && everybodyAgrees() && side.everybodyIsInSync();
+            Waiting.until("all " + all + " replicas in sync, and no voter missing", RECOVERY, () -> {
+                startAgain(cluster.nodes(), faults);
+                return cluster.saysInSync(all)
+                        && everybodyAgrees()
+                        && side.everybodyIsInSync()
+                        && SideLoad.allVote(cluster);
             });
         } catch (AssertionError e) {
             for (KvNode node : cluster.nodes()) {
@@ -235,7 +308,7 @@ final class Soak implements AutoCloseable {
 
     private static Object state(KvNode node) {
         try {
-            return node.info();
+            return node.info() + ", missing voters " + SideLoad.missingVoters(node);
         } catch (IOException e) {
             return e;
         }
@@ -250,7 +323,7 @@ final class Soak implements AutoCloseable {
                                 fault.fault().concernsDisk() && fault.victims().contains(node));
                 int code = node.process().awaitExit(Duration.ZERO);
                 timeline.add("%s has ended by itself, with %d", node, code);
-                if (!disk || code != 3) {
+                if (!disk || code != 3 && code != 1) { // 1: it cannot start; NodeLogs checks the reason
                     throw new AssertionError(node + " has ended by itself, with " + code + "; see " + node.log());
                 }
                 summary.stoppedItself();

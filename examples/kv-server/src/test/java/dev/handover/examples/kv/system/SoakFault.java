@@ -12,6 +12,7 @@ enum SoakFault {
     TRANSFER("transfer of leadership", true),
     ZOOKEEPER_KILL("ZooKeeper killed", true),
     ZOOKEEPER_PAUSE("ZooKeeper stands still", true),
+    VOTERS_AWAY("two of three voters away", false),
     CUT("cut off from all", true),
     CUT_FROM_PEERS("cut off from its peers", true),
     CUT_FROM_ZOOKEEPER("cut off from ZooKeeper", true),
@@ -21,11 +22,21 @@ enum SoakFault {
     DISK_STALLED("disk stands still", false),
     DAMAGE("files damaged while stopped", true),
     DAMAGE_JOURNAL("journal damaged after a kill", true),
+    DAMAGE_VOTER("voter's file damaged while stopped", true),
     WIPE("disk replaced", true),
-    ROLLBACK("directory rolled back", true);
+    ROLLBACK("directory rolled back", true),
+    ROLLBACK_VOTER("voter's file rolled back", true);
+
+    /**
+     * Multiplies the failure timeout of the nodes and the bounds of the test. On an overloaded machine, an fsync can
+     * take longer than the default timeout, and the in-sync sets then change all the time without any fault.
+     */
+    static final int SLOWER = Math.max(1, Integer.getInteger("handover.soak.slower", 1));
+
+    static final int FAILURE_TIMEOUT_MILLIS = 500 * SLOWER;
 
     /** Alone and with everybody in sync before it, such a fault stops writes for no longer. */
-    static final Duration GAP = SystemTest.TAKE_OVER;
+    static final Duration GAP = SystemTest.TAKE_OVER.multipliedBy(SLOWER);
 
     private final String label;
     private final boolean bounded;
@@ -53,12 +64,22 @@ enum SoakFault {
         return this == CUT || this == CUT_FROM_PEERS || this == CUT_FROM_ZOOKEEPER || this == ONE_WAY || this == SLOW;
     }
 
-    boolean needsZooKeeper() {
-        return damages();
+    /** Returns whether it can happen with this store. */
+    boolean fits(SoakStore store) {
+        return switch (this) {
+            case ZOOKEEPER_KILL, ZOOKEEPER_PAUSE, CUT_FROM_ZOOKEEPER -> store == SoakStore.ZOOKEEPER;
+            case VOTERS_AWAY, DAMAGE_VOTER, ROLLBACK_VOTER -> store == SoakStore.VOTERS;
+            default -> true;
+        };
     }
 
-    /** Whether it takes a copy away. */
+    /** Whether it takes away a copy of the data, or a voter's file. */
     boolean damages() {
-        return this == DAMAGE || this == DAMAGE_JOURNAL || this == WIPE || this == ROLLBACK;
+        return this == DAMAGE
+                || this == DAMAGE_JOURNAL
+                || this == DAMAGE_VOTER
+                || this == WIPE
+                || this == ROLLBACK
+                || this == ROLLBACK_VOTER;
     }
 }

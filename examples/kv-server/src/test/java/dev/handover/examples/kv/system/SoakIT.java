@@ -1,6 +1,7 @@
 package dev.handover.examples.kv.system;
 
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.handover.Repetitions;
 import java.io.IOException;
@@ -14,12 +15,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Everything, at random, for {@code handover.soak.seconds}, half of it on two nodes and half on three; {@code -Dseed} repeats what was done, as far as it does not depend on who leads.
+ * With {@code -Dhandover.soak.store=voters} there is no ZooKeeper, and all the time is spent on three nodes that are the voters.
  * The summary is in {@code target/soak-summary.md}.
  */
 class SoakIT {
     private static final Duration TIME = Duration.ofSeconds(Long.getLong("handover.soak.seconds", 20));
-    private static final Duration START_AND_END = Duration.ofMinutes(8);
+    private static final Duration START_AND_END = Duration.ofMinutes(8).multipliedBy(SoakFault.SLOWER);
     private static final SoakSummary SUMMARY = new SoakSummary();
+
+    private final SoakStore store = SoakStore.named(System.getProperty(SoakStore.PROPERTY, "zookeeper"));
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
@@ -33,6 +37,7 @@ class SoakIT {
     @Test
     @Tag(Repetitions.LONG)
     void shouldLoseNothingWithTwoNodesWhateverHappens() {
+        assumeTrue(store == SoakStore.ZOOKEEPER, "two nodes cannot be the voters");
         soak(2);
     }
 
@@ -45,11 +50,11 @@ class SoakIT {
     private void soak(int nodes) {
         long seed = Long.getLong("seed", System.nanoTime());
         SystemTest.LOG.info("{} nodes in {}, -Dseed={}", nodes, directory, seed);
-        Duration time = TIME.dividedBy(2);
+        Duration time = store == SoakStore.VOTERS ? TIME : TIME.dividedBy(2);
         assertTimeoutPreemptively(
                 time.plus(START_AND_END),
                 () -> {
-                    try (Soak soak = new Soak(directory, nodes, seed, time, SUMMARY)) {
+                    try (Soak soak = new Soak(directory, nodes, store, seed, time, SUMMARY)) {
                         soak.run();
                     }
                 },

@@ -57,6 +57,46 @@ class SoakPartsTest {
     }
 
     @Test
+    void shouldExcuseAVoterOnlyForAFullDisk() {
+        NodeLogs logs = new NodeLogs();
+        logs.look("10:00:00.000 ERROR VoterThread - [b] the voter of this node is silent: No space left on device.");
+        logs.look("10:00:00.000 ERROR KvMain - kv/c cannot start: writing failed: No space left on device");
+        assertThat(logs.findings()).isEmpty();
+        assertThat(logs.takeSilence("a")).isFalse();
+        assertThat(logs.takeSilence("b")).isTrue();
+        assertThat(logs.takeSilence("b")).isFalse();
+        logs.look("10:00:00.000 ERROR VoterThread - [b] the voter of this node is silent: NullPointerException.");
+        logs.look("10:00:00.000 ERROR KvMain - kv/c cannot start: another process uses c/_voter");
+        assertThat(logs.findings()).hasSize(2);
+    }
+
+    @Test
+    void shouldRefuseAnUnknownStore() {
+        assertThat(SoakStore.named("voters")).isEqualTo(SoakStore.VOTERS);
+        assertThat(SoakStore.named("zookeeper")).isEqualTo(SoakStore.ZOOKEEPER);
+        assertThatThrownBy(() -> SoakStore.named("voter"))
+                .hasMessage("-Dhandover.soak.store=voter is unknown; write voters or zookeeper");
+    }
+
+    @Test
+    void shouldDamageTheFileThatTheVoterUses() throws IOException {
+        byte[] content = new byte[5000];
+        new Random(1).nextBytes(content);
+        Files.createDirectories(Damage.voter(directory));
+        List<String> names = List.of("_voter/registers-7", "_voter/aside-registers-3", "_voter/voter-lock");
+        for (int seed = 0; seed < 20; seed++) {
+            for (String name : names) {
+                Files.write(directory.resolve(name), content);
+            }
+            Damage.spoilVoter(directory, new Random(seed));
+            assertThat(names.stream().filter(name -> isSpoilt(name, content))).containsExactly("_voter/registers-7");
+        }
+        Damage.removeDamagedLogs(directory);
+        assertThat(directory.resolve("_voter/aside-registers-3")).doesNotExist();
+        assertThat(directory.resolve("_voter/voter-lock")).exists();
+    }
+
+    @Test
     void shouldDamageOneFileOfTheLogAndNothingElse() throws IOException {
         byte[] content = new byte[5000];
         new Random(1).nextBytes(content);
@@ -168,7 +208,7 @@ class SoakPartsTest {
     @Test
     void shouldSumUp() {
         SoakSummary summary = new SoakSummary();
-        summary.begin(2, 7, "tmpfs", List.of("no link is cut: not permitted"));
+        summary.begin(2, SoakStore.ZOOKEEPER, 7, "tmpfs", List.of("no link is cut: not permitted"));
         Mischief.Ongoing kill = new Mischief.Ongoing(SoakFault.KILL, Set.of(), true, 0, () -> {});
         Mischief.Ongoing full = new Mischief.Ongoing(SoakFault.DISK_FULL, Set.of(), false, 0, () -> {});
         summary.add(List.of(kill), Duration.ofMillis(300), Duration.ofMillis(2000));
@@ -178,7 +218,7 @@ class SoakPartsTest {
         summary.end(3, Duration.ofSeconds(60), new NodeLogs());
         assertThat(summary.toString())
                 .contains(
-                        "## 2 nodes",
+                        "## 2 nodes with ZooKeeper",
                         "seed 7",
                         "**Not done here**: no link is cut",
                         "| process killed | 3 | 3 | 300, 300 |  | 2000, 2000 |",

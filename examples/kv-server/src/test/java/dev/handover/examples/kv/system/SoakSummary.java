@@ -25,6 +25,7 @@ final class SoakSummary {
     /** Of one cluster. */
     private static final class Part {
         private final int nodes;
+        private final SoakStore store;
         private final long seed;
         private final String disks;
         private final List<String> missing;
@@ -44,8 +45,9 @@ final class SoakSummary {
         private String sideGroups = "none";
         private Duration time = Duration.ZERO;
 
-        Part(int nodes, long seed, String disks, List<String> missing) {
+        Part(int nodes, SoakStore store, long seed, String disks, List<String> missing) {
             this.nodes = nodes;
+            this.store = store;
             this.seed = seed;
             this.disks = disks;
             this.missing = missing;
@@ -55,8 +57,8 @@ final class SoakSummary {
     private final List<Part> parts = new ArrayList<>();
     private Part part;
 
-    void begin(int nodes, long seed, String disks, List<String> missing) {
-        part = new Part(nodes, seed, disks, List.copyOf(missing));
+    void begin(int nodes, SoakStore store, long seed, String disks, List<String> missing) {
+        part = new Part(nodes, store, seed, disks, List.copyOf(missing));
         parts.add(part);
     }
 
@@ -98,6 +100,12 @@ final class SoakSummary {
         part.counts.put("processes killed with a journal in use", killedWithJournal);
     }
 
+    /** How often a fault destroyed files, and how often it did not because the other nodes were not complete. */
+    void harm(int done, int leftOut) {
+        part.counts.put("faults that destroyed files", done);
+        part.counts.put("such faults left out, because the other nodes were not all in sync", leftOut);
+    }
+
     void end(int rounds, Duration time, NodeLogs logs) {
         part.rounds = rounds;
         part.time = time;
@@ -121,8 +129,9 @@ final class SoakSummary {
     private static void write(Part part, StringBuilder out) {
         out.append(String.format(
                 Locale.ROOT,
-                "%n## %d nodes%n%n%d s, %d rounds with an audit after each, seed %d, data on %s.%n",
+                "%n## %d nodes with %s%n%n%d s, %d rounds with an audit after each, seed %d, data on %s.%n",
                 part.nodes,
+                part.store.label(),
                 part.time.toSeconds(),
                 part.rounds,
                 part.seed,
