@@ -23,6 +23,7 @@
 
   <modules>
     <module>plain-java</module>
+    <module>tea-shop</module>
     <module>sharded-counter</module>
     <module>kv-server</module>
     <module>demo</module>
