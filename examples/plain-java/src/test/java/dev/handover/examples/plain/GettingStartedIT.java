@@ -21,14 +21,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Does what the README and docs/getting-started.md say, in a copy of this project. Only the ports are others. */
+/**
+ * Does what the README and then docs/getting-started.md say, as a reader does: in one copy of this project, so that the
+ * libraries are compiled once. Only the ports are others.
+ */
 @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class GettingStartedIT {
     private static final Path PROJECT = Path.of("../..").toAbsolutePath().normalize();
     private static final Pattern STEP = Pattern.compile(
             "(?:Save this as `([^`]+)`[^\\n]*:\\n\\n)?```(?:sh|xml|java|properties)\\n(.*?)```", Pattern.DOTALL);
     /** What the page says that a command prints. */
-    private static final Pattern ANSWER = Pattern.compile("^draw .*# (ticket \\d+)", Pattern.MULTILINE);
+    private static final Pattern ANSWER = Pattern.compile("^(?:buy|java) .*# (seat.*)", Pattern.MULTILINE);
 
     private static final Duration LONG = Duration.ofSeconds(60);
 
@@ -115,15 +118,15 @@ class GettingStartedIT {
     }
 
     @Test
-    void shouldDoWhatTheReadmeSays() throws Exception {
-        ReadmeSnippetTest.survivesAKill(shell, directory.resolve("handover"));
+    void shouldDoWhatTheReadmeAndGettingStartedSay() throws Exception {
+        ReadmeSnippetTest.survivesKills(shell, directory.resolve("handover"), List.of("a"));
+        followGettingStarted();
     }
 
-    @Test
-    void shouldSurviveAKill() throws Exception {
+    private void followGettingStarted() throws Exception {
         Path tickets = directory.resolve("tickets");
         Matcher step = STEP.matcher(Files.readString(PROJECT.resolve("docs/getting-started.md")));
-        int draws = 0;
+        int answers = 0;
         while (step.find()) {
             String text = step.group(2);
             if (step.group(1) != null) {
@@ -135,15 +138,15 @@ class GettingStartedIT {
                     .map(answer -> answer.group(1))
                     .toList();
             List<String> printed = shell.run(text);
-            assertThat(printed.stream().filter(line -> line.startsWith("ticket")))
+            assertThat(printed.stream().filter(line -> line.startsWith("seat")))
                     .as("%s%s", text, printed)
                     .containsExactlyElementsOf(expected);
-            draws += expected.size();
+            answers += expected.size();
             if (expected.size() == 3) {
-                assertThat(page(shell.port("9102"))).contains("tickets");
+                assertThat(page(shell.port("9102"))).contains("\"shared\"");
             }
         }
-        assertThat(draws).as("answers that the page shows").isEqualTo(5);
+        assertThat(answers).as("answers that the page shows").isEqualTo(6);
         assertThat(tickets.resolve("data")).as("deleted at the end").doesNotExist();
     }
 

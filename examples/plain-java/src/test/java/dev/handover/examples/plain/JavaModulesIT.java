@@ -39,12 +39,12 @@ class JavaModulesIT {
                 sources.resolve("Tickets.java"),
                 "package tickets;\n"
                         + VOTERS.matcher(program)
-                                .replaceFirst("voters(\"self\")") // one instance, which draws one ticket
+                                .replaceFirst("voters(\"self\")") // one instance, which sells one ticket
                                 .replace("Thread.sleep(1000);", "System.exit(0);"));
 
         run("javac -proc:none -encoding UTF-8 -p modules -cp 'libraries/*' -d target/classes"
                 + " source/module-info.java source/tickets/Tickets.java");
-        assertThat(run(only(COMMAND, page) + " a 0")).contains("ticket 1");
+        assertThat(run(only(COMMAND, page) + " a 0")).contains("a sees {a=1}");
     }
 
     /** As the page says: Handover's are modules, all others are not. */

@@ -8,10 +8,9 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Map;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -29,60 +28,96 @@ class ReadmeSnippetTest {
     private static final Pattern PROGRAM =
             Pattern.compile("`(Tickets.java)`[^\\n]*:\\n\\n```java\\n(.*?)```", Pattern.DOTALL);
     private static final Pattern COMMANDS = Pattern.compile("```sh\\n(.*?)\\n```", Pattern.DOTALL);
-    private static final Pattern DRAWN = Pattern.compile("(\\w) draws ticket (\\d+)");
+    private static final Pattern SEEN = Pattern.compile("(\\w) sees \\{(.*)}");
+    private static final List<String> INSTANCES = List.of("a", "b", "c");
     private static final String JAR = "examples/plain-java/target/plain-java.jar";
 
     @Test
-    void shouldSurviveAKill(@TempDir Path directory) throws Exception {
+    void shouldHaveAProgramOfAtMostTwentyLines() throws IOException {
+        assertThat(program().group(2).lines()).hasSizeLessThanOrEqualTo(20);
+    }
+
+    @Test
+    void shouldSurviveAKillOfEachInstance(@TempDir Path directory) throws Exception {
         makeJar(directory.resolve(JAR));
         try (ManualShell shell = new ManualShell(directory, "exit 0")) {
-            survivesAKill(shell, directory);
+            survivesKills(shell, directory, INSTANCES);
         }
     }
 
-    /** Follows the README in a directory in which its first command works. */
-    static void survivesAKill(ManualShell shell, Path directory) throws IOException {
-        String page = Files.readString(README);
-        Matcher program = PROGRAM.matcher(page);
+    private static Matcher program() throws IOException {
+        Matcher program = PROGRAM.matcher(Files.readString(README));
         assertThat(program.find()).isTrue();
-        Files.writeString(directory.resolve(program.group(1)), shell.adapted(program.group(2)));
-        List<String> commands =
-                COMMANDS.matcher(page).results().map(block -> block.group(1)).toList();
-        assertThat(commands).hasSize(4);
-        Set<Integer> drawn = new TreeSet<>();
+        return program;
+    }
 
-        shell.run(commands.get(0));
-        awaitDraws(shell, drawn, "a", "b", "c");
-        note(shell.run(commands.get(1)), drawn);
-        awaitDraws(shell, drawn, "b", "c");
-        note(shell.run(commands.get(2)), drawn);
-        awaitDraws(shell, drawn, "a", "b", "c");
-        note(shell.run(commands.get(3)), drawn);
+    /** Follows the README in a directory in which its first command works, and kills these instances in turn. */
+    static void survivesKills(ManualShell shell, Path directory, List<String> victims) throws IOException {
+        Matcher program = program();
+        Files.writeString(directory.resolve(program.group(1)), shell.adapted(program.group(2)));
+        List<String> commands = COMMANDS.matcher(Files.readString(README))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+        assertThat(commands).hasSize(4);
+        Counts counts = new Counts();
+
+        shell.run(commands.get(0)).forEach(counts::note);
+        counts.awaitProgress(shell, INSTANCES);
+        for (String victim : victims) {
+            shell.run(about(victim, commands.get(1))).forEach(counts::note);
+            counts.awaitProgress(
+                    shell,
+                    INSTANCES.stream().filter(name -> !name.equals(victim)).toList());
+            shell.run(about(victim, commands.get(2))).forEach(counts::note);
+            counts.awaitProgress(shell, INSTANCES);
+        }
+        shell.run(commands.get(3)).forEach(counts::note);
 
         assertThat(directory.resolve("data")).doesNotExist();
-        assertThat(drawn).contains(1);
     }
 
-    /** Waits until each of these has drawn. */
-    private static void awaitDraws(ManualShell shell, Set<Integer> drawn, String... names) throws IOException {
-        Set<String> missing = new HashSet<>(List.of(names));
-        while (!missing.isEmpty()) {
-            String line = shell.readLine();
-            note(List.of(line), drawn);
-            Matcher ticket = DRAWN.matcher(line);
-            if (ticket.matches()) {
-                missing.remove(ticket.group(1));
+    /** Returns a command about instance a, for this instance. */
+    private static String about(String instance, String command) {
+        return command.replace("a 7101", "a " + (7101 + INSTANCES.indexOf(instance)))
+                .replaceAll("\\ba\\b", instance);
+    }
+
+    /** The map that each instance has printed last. No count in it may ever decrease or vanish. */
+    private static final class Counts {
+        private final Map<String, Map<String, Long>> seen = new HashMap<>();
+
+        void note(String line) {
+            Matcher printed = SEEN.matcher(line);
+            if (!printed.matches()) {
+                assertThat(line).doesNotContain("Exception in thread");
+                return;
             }
+            Map<String, Long> now = new HashMap<>();
+            for (String entry : printed.group(2).split(", ", -1)) {
+                now.put(entry.substring(0, 1), Long.valueOf(entry.substring(2)));
+            }
+            for (String name : INSTANCES) {
+                assertThat(now.getOrDefault(name, 0L))
+                        .as("%s in '%s'", name, line)
+                        .isGreaterThanOrEqualTo(count(printed.group(1), name));
+            }
+            seen.put(printed.group(1), now);
         }
-    }
 
-    private static void note(List<String> lines, Set<Integer> drawn) {
-        for (String line : lines) {
-            Matcher ticket = DRAWN.matcher(line);
-            if (ticket.matches()) {
-                assertThat(drawn.add(Integer.valueOf(ticket.group(2))))
-                        .as("drawn for the first time: %s", line)
-                        .isTrue();
+        private long count(String viewer, String name) {
+            return seen.getOrDefault(viewer, Map.of()).getOrDefault(name, 0L);
+        }
+
+        /** Waits until each of these has counted on, and sees all that any instance has printed so far. */
+        void awaitProgress(ManualShell shell, List<String> running) throws IOException {
+            Map<String, Long> before = new HashMap<>();
+            seen.values().forEach(map -> map.forEach((name, count) -> before.merge(name, count, Math::max)));
+            for (String viewer : running) {
+                while (count(viewer, viewer) <= before.getOrDefault(viewer, 0L)
+                        || before.keySet().stream().anyMatch(name -> count(viewer, name) < before.get(name))) {
+                    note(shell.readLine());
+                }
             }
         }
     }
