@@ -76,6 +76,11 @@ final class ObservedStateMachine implements StateMachine {
     }
 
     @Override
+    public StateMachine unwrap() {
+        return machine.unwrap();
+    }
+
+    @Override
     public OptionalLong stateDigest() {
         return machine.stateDigest();
     }

@@ -142,6 +142,11 @@ final class GroupApplier {
         release = stateMachine.implementationVersion();
     }
 
+    /** Returns the state machine with which the group was joined. Any thread. */
+    StateMachine stateMachine() {
+        return stateMachine;
+    }
+
     /** Returns the release of the state machine; empty if it has none. Any thread. */
     String release() {
         return release;

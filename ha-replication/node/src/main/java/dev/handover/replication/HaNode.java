@@ -208,6 +208,15 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
     }
 
     /**
+     * Returns the state machine with which this node has joined the group; empty if it has not joined it. Commands
+     * change its state on the node's thread, so read that with {@link ReplicatedLog#read}.
+     */
+    public Optional<StateMachine> stateMachine(GroupId group) {
+        return Optional.ofNullable(runtime.replica(group))
+                .map(replica -> replica.appliedState().stateMachine());
+    }
+
+    /**
      * Returns what waits in the outbox of a group's state machine; empty if the node has not joined the group, or its
      * state machine has no {@link Outbox}.
      */

@@ -123,6 +123,14 @@ public interface StateMachine {
     }
 
     /**
+     * Returns the innermost state machine; by default this one. A class that wraps a state machine returns {@code
+     * wrapped.unwrap()}, so that the operations page and the metrics find shared state in it. Called on any thread.
+     */
+    default StateMachine unwrap() {
+        return this;
+    }
+
+    /**
      * Called when this replica begins to lead: it has applied everything that was acknowledged before, and accepts
      * commands. An exception stops the replica. It is not called in a rehearsal of a restore, where work for the leader
      * would be done a second time.

@@ -60,6 +60,11 @@ class NeverLeading implements StateMachine {
     }
 
     @Override
+    public StateMachine unwrap() {
+        return machine.unwrap();
+    }
+
+    @Override
     public OptionalLong stateDigest() {
         return machine.stateDigest();
     }
