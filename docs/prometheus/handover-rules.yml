@@ -122,6 +122,30 @@ groups:
         annotations:
           summary: "another cluster archives {{ $labels.group }} in the same place"
           remedy: "give one of the two an archive of its own; docs/archive.md, two clusters in one place"
+      - alert: HandoverOutboxNearlyFull
+        expr: max by (cluster, namespace, job, group) (handover_outbox_size_bytes / handover_outbox_capacity_bytes and handover_leads == 1) > 0.8
+        for: 0s
+        labels:
+          severity: critical
+        annotations:
+          summary: "the outbox of {{ $labels.group }} is {{ $value | humanizePercentage }} full, and rejects commands when it is full"
+          remedy: "the log of the leader says why its sender fails; docs/monitoring.md, shared state and outboxes"
+      - alert: HandoverOutboxLate
+        expr: max by (cluster, namespace, job, group) (handover_outbox_age_seconds and handover_leads == 1) > 300
+        for: 0s
+        labels:
+          severity: warning
+        annotations:
+          summary: "the oldest message in the outbox of {{ $labels.group }} has waited for {{ $value | humanizeDuration }}"
+          remedy: "the log of the leader says why its sender fails; docs/monitoring.md, shared state and outboxes"
+      - alert: HandoverSharedStateNearlyFull
+        expr: max by (cluster, namespace, job, group) (handover_shared_size_bytes / handover_shared_capacity_bytes and handover_leads == 1) > 0.8
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the shared state {{ $labels.group }} is {{ $value | humanizePercentage }} full, and refuses writes when it is full"
+          remedy: "remove entries, or give all instances more memory (-Xmx); the operations page names the largest maps"
       - alert: HandoverFlapping
         expr: increase(handover_configuration_changes_total[10m]) > 20
         for: 0s

@@ -10,6 +10,7 @@ import dev.handover.event.HaEvent.TakeOverStep;
 import dev.handover.event.HaEvent.TransferStep;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.StateMachine;
 import dev.handover.replication.StoreStatus;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -19,6 +20,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -34,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Registers the meters of a node and of every group that it joins, now or later. {@code docs/monitoring.md} lists them.
- * Tags are group, node, and values of enums, so the number of series grows only with the number of groups.
+ * Tags are group, node, values of enums, and a bounded number of names of shared maps and locks, so the number of
+ * series grows only with the number of groups.
  *
  * <pre>{@code
  * try (HandoverMetrics metrics = new HandoverMetrics(node)) {
@@ -44,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Any thread. Nothing is measured on the path of a command. Gauges read the status when the registry asks for them,
- * and everything else is counted on the node's event thread.
+ * shared state is sampled once a second, and everything else is counted on the node's event thread.
  */
 public final class HandoverMetrics implements MeterBinder, AutoCloseable {
     private final HaNode node;
@@ -87,12 +90,17 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
         final Counter configurations;
         final Counter replicasDiffer;
         final Counter lostConnections;
+        final @Nullable SharedMeters shared;
+        /** Changes if the group is left and joined again, and the new state machine may need other meters. */
+        final WeakReference<@Nullable StateMachine> machine;
+
         long suspectedNanos;
         boolean suspected;
         long transferredNanos;
         boolean transferred;
 
         OfGroup(Bound owner, GroupId group) {
+            machine = new WeakReference<>(owner.node.stateMachine(group).orElse(null));
             Tags tags = Tags.of("group", group.value(), "node", owner.node.id().value());
             for (HandoverMeter meter : HandoverMeter.values()) {
                 ToDoubleFunction<GroupStatus> gauge = meter.gauge();
@@ -139,6 +147,15 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
                         tags,
                         group,
                         status -> status.shared().isEmpty() ? 0 : 1));
+            }
+            OutboxMeters.ofGroup(owner.node, owner.registry, group, tags, meters);
+            shared = SharedMeters.start(owner.node, owner.registry, group, tags);
+        }
+
+        void remove(MeterRegistry registry) {
+            meters.forEach(registry::remove);
+            if (shared != null) {
+                shared.close();
             }
         }
 
@@ -284,7 +301,7 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
             for (Iterator<Map.Entry<GroupId, OfGroup>> i = groups.entrySet().iterator(); i.hasNext(); ) {
                 Map.Entry<GroupId, OfGroup> group = i.next();
                 if (!present.contains(group.getKey())) {
-                    group.getValue().meters.forEach(registry::remove);
+                    group.getValue().remove(registry);
                     i.remove();
                 }
             }
@@ -294,6 +311,12 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
         }
 
         private OfGroup of(GroupId group) {
+            OfGroup known = groups.get(group);
+            StateMachine joined = node.stateMachine(group).orElse(null);
+            if (known != null && joined != null && !known.machine.refersTo(joined)) {
+                known.remove(registry);
+                groups.remove(group);
+            }
             return groups.computeIfAbsent(group, id -> new OfGroup(this, id));
         }
 
@@ -314,7 +337,7 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
                 subscription.close();
                 events = null;
             }
-            groups.values().forEach(group -> group.meters.forEach(registry::remove));
+            groups.values().forEach(group -> group.remove(registry));
             groups.clear();
             ofNode.forEach(registry::remove);
             ofNode.clear();

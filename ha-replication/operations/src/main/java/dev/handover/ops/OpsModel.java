@@ -244,6 +244,8 @@ public final class OpsModel implements AutoCloseable {
                         shown.add(new OpsItem("node ids", id.value(), OpsLevel.BAD, "used twice", new TreeMap<>())));
         shown.addAll(OpsVoters.items(node));
         services.values().forEach(service -> shown.add(service.item()));
+        shown.addAll(OpsSharedStates.items(node));
+        shown.addAll(OpsOutboxes.items(node));
         shown.addAll(OpsArchives.items(node));
         shown.addAll(DrillActions.items(node));
         shown.addAll(OpsContinuity.items(node.continuity()));

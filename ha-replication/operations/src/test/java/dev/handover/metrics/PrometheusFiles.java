@@ -181,6 +181,29 @@ final class PrometheusFiles {
                         "another cluster archives {{ $labels.group }} in the same place",
                         "give one of the two an archive of its own; docs/archive.md, two clusters in one place"),
                 new Alert(
+                        "HandoverOutboxNearlyFull",
+                        ofLeader(name(HandoverMeter.OUTBOX_SIZE) + " / " + name(HandoverMeter.OUTBOX_CAPACITY))
+                                + " > 0.8",
+                        "0s",
+                        "critical",
+                        "the outbox of {{ $labels.group }} is {{ $value | humanizePercentage }} full, and rejects commands when it is full",
+                        "the log of the leader says why its sender fails; docs/monitoring.md, shared state and outboxes"),
+                new Alert(
+                        "HandoverOutboxLate",
+                        ofLeader(name(HandoverMeter.OUTBOX_AGE)) + " > 300",
+                        "0s",
+                        "warning",
+                        "the oldest message in the outbox of {{ $labels.group }} has waited for {{ $value | humanizeDuration }}",
+                        "the log of the leader says why its sender fails; docs/monitoring.md, shared state and outboxes"),
+                new Alert(
+                        "HandoverSharedStateNearlyFull",
+                        ofLeader(name(HandoverMeter.SHARED_SIZE) + " / " + name(HandoverMeter.SHARED_CAPACITY))
+                                + " > 0.8",
+                        "1m",
+                        "warning",
+                        "the shared state {{ $labels.group }} is {{ $value | humanizePercentage }} full, and refuses writes when it is full",
+                        "remove entries, or give all instances more memory (-Xmx); the operations page names the largest maps"),
+                new Alert(
                         "HandoverFlapping",
                         "increase(" + name(HandoverMeter.CONFIGURATIONS) + "[10m]) > 20",
                         "0s",
@@ -226,6 +249,11 @@ final class PrometheusFiles {
                         "warning",
                         "listeners on {{ $labels.node }} are too slow, events were dropped",
                         "look at what listens to HaNode.events()"));
+    }
+
+    /** One value for each group, which a failover does not interrupt. The copy of a follower may be old. */
+    private static String ofLeader(String value) {
+        return "max by (cluster, namespace, job, group) (" + value + " and " + name(HandoverMeter.SERVES) + " == 1)";
     }
 
     static String rules() {

@@ -300,6 +300,68 @@ class PrometheusFilesTest {
                 Files.writeString(directory.resolve("test.yml"), test).toString());
     }
 
+    /** Node b is cut off, and has an old copy. The leadership of "full" moves from a to c after 90 s. */
+    @Test
+    void shouldFireForTheOutboxAndTheSharedStateOfTheLeader() throws Exception {
+        needPromtool();
+        String sender =
+                "the log of the leader says why its sender fails; docs/monitoring.md, shared state and outboxes";
+        String test = "rule_files: [" + PrometheusFiles.RULES.toAbsolutePath().normalize() + "]\n"
+                + "evaluation_interval: 15s\ntests:\n  - interval: 15s\n    input_series:\n"
+                + series(HandoverMeter.SERVES, "mails", "a", "1x60")
+                + series(HandoverMeter.OUTBOX_CAPACITY, "mails", "a", "100x60")
+                + series(HandoverMeter.OUTBOX_SIZE, "mails", "a", "80x23 90x16 0x20")
+                + series(HandoverMeter.OUTBOX_AGE, "mails", "a", "0+15x40 0x20")
+                + series(HandoverMeter.SERVES, "mails", "b", "0x60")
+                + series(HandoverMeter.OUTBOX_CAPACITY, "mails", "b", "100x60")
+                + series(HandoverMeter.OUTBOX_SIZE, "mails", "b", "99x60")
+                + series(HandoverMeter.OUTBOX_AGE, "mails", "b", "900+15x60")
+                + series(HandoverMeter.SERVES, "full", "a", "1x5 0x54")
+                + series(HandoverMeter.SERVES, "full", "c", "0x5 1x54")
+                + series(HandoverMeter.SHARED_CAPACITY, "full", "a", "1000x60")
+                + series(HandoverMeter.SHARED_CAPACITY, "full", "c", "1000x60")
+                + series(HandoverMeter.SHARED_SIZE, "full", "a", "800x3 850x20 100x36")
+                + series(HandoverMeter.SHARED_SIZE, "full", "c", "800x3 850x20 100x36")
+                + series(HandoverMeter.SERVES, "new", "a", "1x60")
+                + series(
+                        HandoverMeter.SHARED_CAPACITY,
+                        "new",
+                        "a",
+                        "NaN ".repeat(60).strip())
+                + series(HandoverMeter.SHARED_SIZE, "new", "a", "1000x60")
+                + "    alert_rule_test:\n"
+                + none("5m", "HandoverOutboxNearlyFull") + none("5m", "HandoverOutboxLate")
+                + none("105s", "HandoverSharedStateNearlyFull")
+                + fires(
+                        "2m",
+                        "HandoverSharedStateNearlyFull",
+                        "{severity: warning, group: full}",
+                        "the shared state full is 85% full, and refuses writes when it is full",
+                        "remove entries, or give all instances more memory (-Xmx); the operations page names the largest maps")
+                + fires(
+                        "6m",
+                        "HandoverOutboxNearlyFull",
+                        "{severity: critical, group: mails}",
+                        "the outbox of mails is 90% full, and rejects commands when it is full",
+                        sender)
+                + fires(
+                        "6m",
+                        "HandoverOutboxLate",
+                        "{severity: warning, group: mails}",
+                        "the oldest message in the outbox of mails has waited for 6m 0s",
+                        sender)
+                + none("11m", "HandoverOutboxNearlyFull") + none("11m", "HandoverOutboxLate")
+                + none("11m", "HandoverSharedStateNearlyFull");
+        promtool(
+                "test",
+                "rules",
+                Files.writeString(directory.resolve("test.yml"), test).toString());
+    }
+
+    private static String series(HandoverMeter meter, String group, String node, String values) {
+        return series(PrometheusFiles.name(meter) + "{group=\"" + group + "\", node=\"" + node + "\"}", values);
+    }
+
     private static String series(String name, String values) {
         return "      - series: '" + name + "'\n        values: '" + values + "'\n";
     }
