@@ -71,7 +71,7 @@ final class MessageCodec {
             return Wire.RESTING;
         } else if (message instanceof Message.Beat) {
             return Wire.BEAT;
-        } else if (message instanceof SnapshotChunk) {
+        } else if (message instanceof SnapshotChunk || message instanceof Message.Timings) {
             return Wire.SNAPSHOT_CHUNK;
         } else if (message instanceof SnapshotAck) {
             return Wire.SNAPSHOT_ACK;
@@ -136,6 +136,8 @@ final class MessageCodec {
             return AdminCodec.size(reply);
         } else if (message instanceof Message.Registers registers) {
             return 4L + registers.content().length;
+        } else if (message instanceof Message.Timings timings) {
+            return SnapshotCodec.size(SnapshotCodec.asChunk(timings));
         }
         throw unknown(message);
     }
@@ -220,6 +222,8 @@ final class MessageCodec {
         } else if (message instanceof Message.Registers registers) {
             out.writeInt(registers.content().length);
             out.writeBytes(registers.content());
+        } else if (message instanceof Message.Timings timings) {
+            SnapshotCodec.encode(SnapshotCodec.asChunk(timings), out);
         } else {
             throw unknown(message);
         }

@@ -1,15 +1,20 @@
 package dev.handover.netty;
 
+import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.Message.SnapshotAck;
 import dev.handover.replication.protocol.Message.SnapshotAnswer;
 import dev.handover.replication.protocol.Message.SnapshotChunk;
 import dev.handover.replication.protocol.Message.SnapshotOffer;
 import io.netty.buffer.ByteBuf;
+import java.util.UUID;
 
 /** Encodes and decodes the messages that carry a snapshot. */
 final class SnapshotCodec {
     static final int ACK_BYTES = 16 + 8 + 1;
     static final int OFFER_BYTES = 8 + 16 + 3 * 8 + 16 + 4 + 8 + 8 + 4;
+
+    /** No snapshot has this id, because theirs are random UUIDs, whose version is 4. */
+    private static final UUID TIMINGS = new UUID(0x7469_6d69_6e67_7300L, 0);
 
     private SnapshotCodec() {}
 
@@ -23,9 +28,15 @@ final class SnapshotCodec {
         WireWriter.bytes(chunk.data(), out);
     }
 
-    static SnapshotChunk decodeChunk(WireReader in) throws WireFormatException {
-        return new SnapshotChunk(
+    /** Returns the form in which timings are sent, because older releases close a connection for an unknown type. */
+    static SnapshotChunk asChunk(Message.Timings timings) {
+        return new SnapshotChunk(TIMINGS, 0, timings.content());
+    }
+
+    static Message decodeChunk(WireReader in) throws WireFormatException {
+        SnapshotChunk chunk = new SnapshotChunk(
                 in.uuid("snapshotChunk.id"), in.i64("snapshotChunk.offset"), in.bytes("snapshotChunk.data"));
+        return chunk.id().equals(TIMINGS) && chunk.offset() == 0 ? new Message.Timings(chunk.data()) : chunk;
     }
 
     static void encode(SnapshotAck ack, ByteBuf out) {

@@ -28,6 +28,8 @@ package dev.handover.netty;
  *             JOIN is epoch i64 | lineage uuid | lastIndex i64 | lastEpoch i64 | featureLevel i32 | learner u8 (0 or 1)
  *             RESTING with the epoch READINESS + 1, 2 or 3 means ready, applying or stopping | appliedIndex i64
  *             (an older release takes it for an answer of another epoch, and ignores it)
+ *             SNAPSHOT_CHUNK with the id "timings" (filled with zeros) and offset 0 has a node's timings as its data
+ *             (an older release drops it, because it has not joined the group that it names)
  *             REGISTERS has its content behind a four-byte length
  *             ADMIN_REQUEST and ADMIN_REPLY have their text behind a four-byte length
  * </pre>

@@ -110,6 +110,15 @@ class MessageCodecTest {
     }
 
     @Example
+    void shouldSendTimingsInAFormThatOlderReleasesCanRead() {
+        byte[] content = {1, 2, 3};
+        Message timings = new Message.Timings(content);
+        Message chunk = new Message.SnapshotChunk(UUID.fromString("74696d69-6e67-7300-0000-000000000000"), 0, content);
+        assertThat(MessageCodec.type(timings)).isEqualTo(MessageCodec.type(chunk));
+        assertThat(Messages.encoded(timings)).isEqualTo(Messages.encoded(chunk));
+    }
+
+    @Example
     void shouldRefuseMembersOutOfOrder() {
         UUID log = new UUID(1, 2);
         ReplicaId a = new ReplicaId(NodeId.of("a"), log);

@@ -165,8 +165,14 @@ public sealed interface Event {
      * @param id returned with every effect
      * @param target null for the replica that holds most
      * @param patienceNanos how long the target may take to catch up, and then to be heard as leader
+     * @param reason why the node itself asks for it, which becomes part of the configuration; empty if a caller does
      */
-    record Transfer(long id, @Nullable NodeId target, long patienceNanos) implements Event {}
+    record Transfer(long id, @Nullable NodeId target, long patienceNanos, String reason) implements Event {
+        /** Creates the request of a caller. */
+        public Transfer(long id, @Nullable NodeId target, long patienceNanos) {
+            this(id, target, patienceNanos, "");
+        }
+    }
 
     /**
      * Sets whether this leader must keep the group's feature level as it is (R20). This is necessary while a switch

@@ -77,7 +77,7 @@ final class Transfer {
     }
 
     void ask(Event.Transfer request, @Nullable Leadership leading, @Nullable NodeId leader) {
-        ask(request, "", leading, leader);
+        ask(request, request.reason(), leading, leader);
     }
 
     private void ask(Event.Transfer request, String reason, @Nullable Leadership leading, @Nullable NodeId leader) {
