@@ -98,8 +98,7 @@ final class Clues {
         Matcher unwell = TRANSFERRED.matcher(reason);
         Matcher stopped = STOPPED.matcher(reason);
         if (unwell.matches()) {
-            Cause cause = unwell.group(2).startsWith("disk") ? Cause.DISK : Cause.FAULT;
-            add(cause, at, NodeId.of(unwell.group(1)), "the leader's own " + unwell.group(2));
+            add(causeIn(unwell.group(2)), at, NodeId.of(unwell.group(1)), "the leader's own " + unwell.group(2));
         } else if (stopped.matches()) {
             add(Cause.DEPLOYMENT, at, NodeId.of(stopped.group(1)), stopped.group(1) + " was stopped in order");
         } else if (reason.startsWith("removed ")) {
@@ -108,6 +107,16 @@ final class Clues {
                 removed(at, NodeId.of(removed.group(1)), removed.group(2));
             }
         }
+    }
+
+    /** Returns the cause in what a leader has said about a part of itself. */
+    private static Cause causeIn(String complaint) {
+        if (complaint.startsWith("disk")) {
+            return Cause.DISK;
+        } else if (complaint.startsWith("process")) {
+            return Cause.PAUSE;
+        }
+        return complaint.startsWith("network") ? Cause.CONNECTION : Cause.FAULT;
     }
 
     private void removed(Instant at, NodeId node, String why) {
