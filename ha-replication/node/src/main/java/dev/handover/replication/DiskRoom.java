@@ -30,6 +30,11 @@ final class DiskRoom {
                 .orElse("");
     }
 
+    /** Returns whether there was enough space at the last check. */
+    boolean hadRoom() {
+        return reported.isEmpty();
+    }
+
     /** Checks the free space, reports a change, and returns whether there is enough. */
     boolean look(boolean leads) {
         String problem = problem();

@@ -59,6 +59,10 @@ final class DiskWriter extends Worker {
     private static final long LOOK_AT_THE_LATEST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private int untold;
+    /** Bytes of the entries that have arrived since the last sync. */
+    private long unsyncedBytes;
+
+    private final SyncTimes syncTimes = new SyncTimes();
     private final List<LogWrites> waiting = new ArrayList<>();
     private final List<LogWrites> unsealed = new ArrayList<>();
 
@@ -199,6 +203,7 @@ final class DiskWriter extends Worker {
         if (operation instanceof Effect.WriteEntries write) {
             for (LogEntry entry : write.entries()) { // addAll would first copy them into an array
                 volume.appends.add(entry);
+                unsyncedBytes += entry.size();
             }
             volume.lastWriteId = write.writeId();
             return;
@@ -252,15 +257,22 @@ final class DiskWriter extends Worker {
 
     @Override
     long afterBatch(boolean any) {
+        long began = System.nanoTime();
+        int files = 1;
         if (waiting.size() > 1) {
-            forceRound();
+            files = forceRound();
         } else if (!waiting.isEmpty()) {
             LogWrites volume = waiting.get(0);
             volume.queued = false;
             finish(volume);
         }
         waiting.clear();
-        lookForRoom();
+        long now = System.nanoTime();
+        if (unsyncedBytes > 0) {
+            syncTimes.add(now - began, files, unsyncedBytes);
+            unsyncedBytes = 0;
+        }
+        lookForRoom(now);
         lookForFiles();
         if (hasTasks()) {
             loop.wakeForTasks();
@@ -274,9 +286,9 @@ final class DiskWriter extends Worker {
     /**
      * Syncs the waiting logs in parallel. If there are many, the event loop is notified twice per round instead of once
      * per log; it may also notice the results earlier by itself. Logs that it handles in the same turn are then sent
-     * and written together from then on.
+     * and written together from then on. Returns the number of files that were synced.
      */
-    private void forceRound() {
+    private int forceRound() {
         boolean many = waiting.size() >= JournaledLogs.MANY;
         int portion = many ? waiting.size() / 2 : 1;
         if (many) {
@@ -286,7 +298,8 @@ final class DiskWriter extends Worker {
         }
         untold = 0;
         List<LogWrites> failed = new ArrayList<>();
-        forces.each(journaled.portions(journalWithRoom(), waiting, many), this::force, volumes -> {
+        List<List<LogWrites>> files = journaled.portions(journalWithRoom(), waiting, many);
+        forces.each(files, this::force, volumes -> {
             for (LogWrites volume : volumes) {
                 volume.queued = false;
                 volume.inRound = volume.failure != null; // before the event loop is notified
@@ -304,6 +317,7 @@ final class DiskWriter extends Worker {
         journaled.endFrame();
         // Only now, because this retires the journal, which was being synced for other logs.
         failed.forEach(this::forced);
+        return files.size();
     }
 
     /** Returns the journal, with room for another frame; null if there is none. */
@@ -323,8 +337,7 @@ final class DiskWriter extends Worker {
     }
 
     /** Checks the free space of the disk, if the last check was long enough ago. */
-    private void lookForRoom() {
-        long now = System.nanoTime();
+    private void lookForRoom(long now) {
         if (now - lookedForRoomNanos < LOOK_FOR_ROOM_NANOS) {
             return;
         }
@@ -357,6 +370,11 @@ final class DiskWriter extends Worker {
             journaled.dependents().forEach(this::seal);
             journaled.retire();
         }
+    }
+
+    /** Returns the durations of the syncs. */
+    SyncTimes syncTimes() {
+        return syncTimes;
     }
 
     /** Returns why logs without preallocated files should not grow; normally empty. Any thread. */

@@ -258,6 +258,14 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
     }
 
     /**
+     * Returns how slow this node is, compared with the other nodes of its groups, and why. It is updated five times a
+     * second. Does not block.
+     */
+    public NodeScore score() {
+        return runtime.slowness().score();
+    }
+
+    /**
      * Returns which of the voters answer; empty if the configurations are not stored on nodes ({@link Builder#voters}).
      */
     public Optional<VoterStatus> voterStatus() {
@@ -298,7 +306,8 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
 
     /**
      * Returns the rank of each registered node as a leader of the group, computed from priorities, zones and
-     * {@linkplain #favour favoured} nodes. The highest rank should lead.
+     * {@linkplain #favour favoured} nodes. The highest rank should lead. A {@linkplain #score slow} node ranks after
+     * the others in the groups that it does not lead.
      *
      * @return a copy; empty if this node has not joined the group
      */

@@ -9,13 +9,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Ranks the nodes as leaders of a group (R23). The ranks are computed from what the nodes have announced, so all nodes
  * get the same result. A node's rank is its priority (the one for the group, if set, instead of the one for all
- * groups), plus a bonus above all priorities if it is in the zone that it names as preferred. Draining nodes ({@link
- * HaNode#drain}) rank below all others. Nodes that were favoured on this node ({@link HaNode#favour}) rank above all
- * others.
+ * groups), plus a bonus above all priorities if it is in the zone that it names as preferred. Slow nodes ({@link
+ * NodeScore}) rank below the others, and draining nodes ({@link HaNode#drain}) below these. Nodes that were favoured on
+ * this node ({@link HaNode#favour}) rank above all others.
  */
 final class LeaderRanks {
     static final int HIGHEST_PRIORITY = 1000;
@@ -27,6 +28,9 @@ final class LeaderRanks {
      */
     private static final int DRAINING = -FAVOUR / 2;
 
+    /** Outweighs priority and zone, but not draining or a favour. */
+    private static final int SLOW = -2 * ZONE_BONUS;
+
     private static final String OF_GROUP = MemberAttributes.PRIORITY + ".";
 
     private LeaderRanks() {}
@@ -36,11 +40,12 @@ final class LeaderRanks {
     }
 
     /** Returns the ranks of the announced nodes in one group. */
-    static SortedMap<NodeId, Integer> of(Collection<Member> members, GroupId group, Set<NodeId> favoured) {
+    static SortedMap<NodeId, Integer> of(
+            Collection<Member> members, GroupId group, Set<NodeId> favoured, Predicate<NodeId> slow) {
         SortedMap<NodeId, Integer> ranks = new TreeMap<>();
         for (Member member : members) {
             int favour = favoured.contains(member.node()) ? FAVOUR : 0;
-            ranks.put(member.node(), rank(member.attributes(), group) + favour);
+            ranks.put(member.node(), rank(member.attributes(), group) + favour + (slow.test(member.node()) ? SLOW : 0));
         }
         return ranks;
     }

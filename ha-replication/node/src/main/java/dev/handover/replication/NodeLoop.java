@@ -58,6 +58,20 @@ final class NodeLoop extends Worker {
         void end(String why);
     }
 
+    /** Called on the event loop five times a second, or less often while the node has nothing to do. */
+    interface Observer {
+        /**
+         * Takes what the event loop has noticed since the last call.
+         *
+         * @param pausedNanos time by which ticks were late, without short delays
+         * @param active whether any group is not idle
+         */
+        void look(long pausedNanos, boolean active);
+    }
+
+    /** A tick that is later than this shows a pause. Shorter delays are usual on a busy machine. */
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     /** Maximal interval between the ticks of an active replica, while the event loop runs. */
     static final long TURN_NANOS = TickRotation.ROUNDS * TICK_NANOS;
@@ -91,6 +105,10 @@ final class NodeLoop extends Worker {
     private long lookedNanos = nowNanos;
     private volatile boolean silent;
 
+    private Observer observer = (paused, active) -> {};
+    private long observedNanos = nowNanos;
+    private long pausedNanos;
+
     NodeLoop(
             String name,
             ProtocolOptions options,
@@ -103,6 +121,11 @@ final class NodeLoop extends Worker {
         beats = new Beats(options.heartbeatNanos(), options.failureTimeoutNanos());
         lookNanos = options.heartbeatNanos() / 2;
         patienceNanos = options.failureTimeoutNanos() / 2;
+    }
+
+    /** Sets the observer. Call it before the start. */
+    void observedBy(Observer value) {
+        observer = value;
     }
 
     /** Stops sending heartbeats, so that other nodes take over. Needs no memory. Any thread. */
@@ -190,6 +213,7 @@ final class NodeLoop extends Worker {
             lookAtBeats();
         }
         if (nowNanos - nextTickNanos >= 0 && !silent) {
+            observe();
             nextTickNanos = nowNanos + TICK_NANOS;
             for (int left = rotation.count(ticked.size()); left > 0 && !ticked.isEmpty(); left--) {
                 tick(rotation.next(ticked.size()));
@@ -214,6 +238,18 @@ final class NodeLoop extends Worker {
         return ticked.isEmpty()
                 ? beats.isIdle() ? Long.MAX_VALUE : Math.max(0, lookedNanos + lookNanos - nowNanos)
                 : Math.max(0, nextTickNanos - nowNanos);
+    }
+
+    private void observe() {
+        long lateNanos = nowNanos - nextTickNanos;
+        if (lateNanos > PAUSE_NANOS && !ticked.isEmpty()) {
+            pausedNanos += lateNanos;
+        }
+        if (nowNanos - observedNanos >= SlownessJudge.INTERVAL_NANOS) {
+            observedNanos = nowNanos;
+            observer.look(pausedNanos, !ticked.isEmpty());
+            pausedNanos = 0;
+        }
     }
 
     private void tick(int number) {

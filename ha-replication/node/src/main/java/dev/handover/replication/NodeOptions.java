@@ -23,6 +23,7 @@ record NodeOptions(
         ProtocolOptions protocol,
         SortedMap<String, String> attributes,
         boolean transferToPreferred,
+        boolean transferWhenSlow,
         boolean recordsFailovers,
         Targets continuityTargets,
         @Nullable ArchiveSettings archive) {

@@ -74,6 +74,7 @@ final class NodeRuntime implements NodeContext {
     private final @Nullable Archiver archiver;
     private final PreferredMoves preferredMoves = new PreferredMoves();
     private final NodeDrain drains = new NodeDrain(this);
+    private final SlownessWatch slowness = new SlownessWatch(this);
     private final Map<GroupId, Replica> replicas = new ConcurrentHashMap<>();
     /** The same replicas, as an array that can be read without allocating memory. */
     private volatile Replica[] joined = {};
@@ -120,6 +121,7 @@ final class NodeRuntime implements NodeContext {
                 this::lookAtTransfers);
         threads.whenFailed(this::threadFailed);
         loop = threads.loop();
+        loop.observedBy(slowness);
         disk = threads.disk();
         applier = threads.applier();
         commitAnswers = new CommitAnswers(self, loop, this::committed);
@@ -315,6 +317,11 @@ final class NodeRuntime implements NodeContext {
         return peers;
     }
 
+    /** Returns what compares the speed of this node with that of the others. */
+    SlownessWatch slowness() {
+        return slowness;
+    }
+
     /** Returns the planned transfers to preferred nodes. Belongs to the event loop. */
     PreferredMoves preferredMoves() {
         return preferredMoves;
@@ -385,6 +392,7 @@ final class NodeRuntime implements NodeContext {
         }
         events.subscribe(new EventLog());
         events.subscribe(drains::happened);
+        events.subscribe(slowness::happened);
         threads.start();
         transport.start(self, peers);
         peers.start();

@@ -59,6 +59,7 @@ abstract class NodeSettings {
     boolean learner;
     final Map<String, String> attributes = new TreeMap<>();
     boolean transferToPreferred = true;
+    boolean transferWhenSlow = true;
     boolean recordFailovers = true;
     Targets continuityTargets = Targets.NONE;
 
@@ -293,6 +294,17 @@ abstract class NodeSettings {
     }
 
     /**
+     * Sets whether this node gives its leaderships to faster nodes when its disk, process or network is clearly slower
+     * than theirs, and ranks after them until it has been well for a while; default true. A group is transferred for
+     * this reason at most once in ten minutes, and no request fails. If false, the node still measures and reports its
+     * {@linkplain HaNode#score score}.
+     */
+    public HaNode.Builder transferWhenSlow(boolean value) {
+        transferWhenSlow = value;
+        return self();
+    }
+
+    /**
      * Sets whether this node records the failovers of its groups for {@link HaNode#continuity}; default true. The
      * cluster's nodes share one record in the configuration store, of at most 256 KiB. Use the same value on all nodes,
      * because any of them may record an event.
@@ -490,6 +502,7 @@ abstract class NodeSettings {
                 protocol,
                 MemberAttributes.check(attributes),
                 transferToPreferred,
+                transferWhenSlow,
                 recordFailovers,
                 continuityTargets,
                 archive);

@@ -85,6 +85,7 @@ final class Peers implements TransportListener {
         void run() {
             if (what != REFUSED) {
                 node.loop().connectionChanged(peer);
+                node.slowness().connectionChanged(peer);
             }
             for (NodeLoop.Member replica : List.copyOf(node.loop().replicas())) {
                 if (what == CONNECTED) {
@@ -194,6 +195,12 @@ final class Peers implements TransportListener {
         return node.replicas().stream().anyMatch(replica -> member.logs().containsKey(replica.group()));
     }
 
+    /** Returns whether that node has announced a group that this one has joined. */
+    boolean sharesGroupWith(NodeId peer) {
+        Member member = memberOf(peer);
+        return member != null && hasGroupOfThisNode(member);
+    }
+
     /** Processes the registered nodes again. */
     synchronized void lookAgain() {
         members(members);
@@ -231,7 +238,12 @@ final class Peers implements TransportListener {
     /** R23: passes the known ranks of the nodes to the core. On the event loop. */
     void tellRanks(Replica replica) {
         boolean transfers = node.options().transferToPreferred() && (transfersAllowed || node.isDraining());
-        replica.step(new Event.Ranks(ranks(replica), transfers));
+        replica.step(new Event.Ranks(ranks(replica, replica.leads() ? node.self() : null), transfers));
+    }
+
+    /** Returns false while a person has stopped automatic actions. */
+    boolean allowsAutomaticTransfers() {
+        return transfersAllowed;
     }
 
     /** Sets whether the leadership may be transferred to a preferred node. A draining node transfers it in any case. */
@@ -244,7 +256,22 @@ final class Peers implements TransportListener {
 
     /** Returns the known ranks of the nodes as leaders of that group. */
     SortedMap<NodeId, Integer> ranks(Replica replica) {
-        return LeaderRanks.of(remembered.values(), replica.group(), replica.favoured());
+        return ranks(replica, replica.standing().leader());
+    }
+
+    /**
+     * Returns the ranks in that group.
+     *
+     * @param leader keeps its rank even if it is slow. Otherwise preferences and balancing would move its leadership,
+     *     without the limits of {@link SlowTransfers}
+     */
+    SortedMap<NodeId, Integer> ranks(Replica replica, @Nullable NodeId leader) {
+        Set<NodeId> slow = node.slowness().slowNodes();
+        return LeaderRanks.of(
+                remembered.values(),
+                replica.group(),
+                replica.favoured(),
+                member -> slow.contains(member) && !member.equals(leader));
     }
 
     /** Sets the nodes that should lead that group before all others. */
@@ -366,6 +393,10 @@ final class Peers implements TransportListener {
         }
         if (envelope.from().node().isTool()) {
             return; // tools send nothing to replicas
+        }
+        if (message instanceof Message.Timings timings) {
+            node.slowness().received(envelope.from().node(), timings);
+            return;
         }
         if (message instanceof Message.Beat beat) {
             node.loop().postQuietly(new Worker.RunnableTask(() -> node.loop()

@@ -647,6 +647,11 @@ final class Replica
         return core.role().leads() ? room.problem() : "";
     }
 
+    /** Returns whether the disk had enough space for the log at the last check. */
+    boolean hasRoom() {
+        return room.hadRoom();
+    }
+
     // ---- the end
 
     @Override

@@ -12,6 +12,7 @@ final class SnapshotThread extends Worker {
     private final long everyNanos;
     private long lastNanos = System.nanoTime();
     private boolean again = true;
+    private volatile long workedNanos = lastNanos;
 
     /**
      * Creates a thread that calls the function regularly after each task, as long as it returns true.
@@ -29,9 +30,17 @@ final class SnapshotThread extends Worker {
         tryRun(task);
     }
 
+    /** Returns whether this thread runs a task, or has run one after that time. Any thread. */
+    boolean hasWorkedSince(long nanos) {
+        return isAtWork() || workedNanos - nanos > 0;
+    }
+
     @Override
     long afterBatch(boolean any) {
         long now = System.nanoTime();
+        if (any) {
+            workedNanos = now;
+        }
         again |= any;
         if (!again) {
             return Long.MAX_VALUE;

@@ -51,33 +51,44 @@ final class Transfers {
 
     /** Requests a transfer of the leadership, to the best node if the target is null. Any thread. */
     CompletableFuture<TransferResult> ask(@Nullable NodeId target) {
+        return ask(target, "");
+    }
+
+    /** Requests a transfer for a reason of the node itself, which is recorded in the configuration. Any thread. */
+    CompletableFuture<TransferResult> ask(@Nullable NodeId target, String why) {
         CompletableFuture<TransferResult> future = new Answer<>(replica.node().applier());
         HandoverException reason = replica.endReason();
         UnaryOperator<Runnable> caller = replica.node().events().caller();
         if (reason != null) {
             future.completeExceptionally(reason);
-        } else if (!replica.node().loop().tryRun(() -> askNow(target, future, caller))) {
+        } else if (!replica.node().loop().tryRun(() -> askNow(target, why, future, caller))) {
             future.completeExceptionally(replica.closed());
         }
         return future;
     }
 
     private void askNow(
-            @Nullable NodeId target, CompletableFuture<TransferResult> future, UnaryOperator<Runnable> caller) {
+            @Nullable NodeId target,
+            String why,
+            CompletableFuture<TransferResult> future,
+            UnaryOperator<Runnable> caller) {
         HandoverException reason = replica.endReason();
         if (reason != null) {
             completions.fail(future, reason);
             replica.touch();
         } else {
-            ask(target, future, caller);
+            ask(target, why, future, caller);
         }
     }
 
     /** Passes the request to the core. The events are published in the caller's context. */
     private void ask(
-            @Nullable NodeId target, CompletableFuture<TransferResult> future, UnaryOperator<Runnable> caller) {
+            @Nullable NodeId target,
+            String why,
+            CompletableFuture<TransferResult> future,
+            UnaryOperator<Runnable> caller) {
         asked.put(++lastId, new Asked(future, caller, System.nanoTime()));
-        replica.step(new Event.Transfer(lastId, target, options.drainTimeout().toNanos()));
+        replica.step(new Event.Transfer(lastId, target, options.drainTimeout().toNanos(), why));
     }
 
     void happened(Effect.Transfer step) {

@@ -1,6 +1,7 @@
 package dev.handover.replication;
 
 import dev.handover.GroupId;
+import dev.handover.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -21,6 +22,11 @@ public final class TestNodes {
     /** Keeps the node's logs in memory. As on a disk, they survive {@link #crash}. */
     public HaNode.Builder inMemory(HaNode.Builder builder) {
         return builder.logStores(logs);
+    }
+
+    /** Sets how long each sync of a log in memory takes. */
+    public void slowSyncs(GroupId group, NodeId node, Duration time) {
+        logs.slowForce(group, node, time);
     }
 
     /** Waits until the condition is true. After the limit, it fails with a message that contains the text. */

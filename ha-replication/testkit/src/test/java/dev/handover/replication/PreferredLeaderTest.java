@@ -141,8 +141,9 @@ class PreferredLeaderTest {
                 member("b", Map.of("priority", "-3", "zone", "south", "preferred-zone", "south")),
                 member("c", Map.of("priority", "7", "priority.orders", "9")),
                 member("d", Map.of("priority", "from another release")));
-        assertThat(LeaderRanks.of(members, orders, Set.of())).isEqualTo(Map.of(A, 7, B, 9_997, C, 9, D, 0));
-        assertThat(LeaderRanks.of(members, orders, Set.of(A, D)))
+        assertThat(LeaderRanks.of(members, orders, Set.of(), node -> false))
+                .isEqualTo(Map.of(A, 7, B, 9_997, C, 9, D, 0));
+        assertThat(LeaderRanks.of(members, orders, Set.of(A, D), node -> false))
                 .as("who is favoured is above priority and zone")
                 .isEqualTo(Map.of(A, 100_007, B, 9_997, C, 9, D, 100_000));
     }
@@ -155,10 +156,10 @@ class PreferredLeaderTest {
                 member("b", Map.of("priority", "-1000")),
                 member("c", Map.of("draining", "no")),
                 member("d", Map.of("draining", "true")));
-        Map<NodeId, Integer> ranks = LeaderRanks.of(members, GroupId.of("orders"), Set.of());
+        Map<NodeId, Integer> ranks = LeaderRanks.of(members, GroupId.of("orders"), Set.of(), node -> false);
         assertThat(ranks.get(A)).isLessThan(ranks.get(B));
         assertThat(ranks.get(C)).isZero();
-        Map<NodeId, Integer> favoured = LeaderRanks.of(members, GroupId.of("orders"), Set.of(D, B));
+        Map<NodeId, Integer> favoured = LeaderRanks.of(members, GroupId.of("orders"), Set.of(D, B), node -> false);
         assertThat(favoured.get(B)).isGreaterThan(favoured.get(D));
         assertThat(favoured.get(D)).isGreaterThan(favoured.get(A)).isGreaterThan(favoured.get(C));
     }

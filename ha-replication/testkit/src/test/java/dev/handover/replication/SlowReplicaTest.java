@@ -112,6 +112,7 @@ class SlowReplicaTest {
 
     private List<Running> three() throws Exception {
         cluster.settings = builder -> builder.failureTimeout(FAILURE_TIMEOUT)
+                .transferWhenSlow(false) // the leader's disk is slowed on purpose
                 .commandTimeout(Duration.ofSeconds(20))
                 .sessionTimeout(Duration.ofMinutes(10));
         List<Running> nodes = cluster.startInSync("a", "b", "c");
@@ -254,6 +255,7 @@ class SlowReplicaTest {
     @Test
     void shouldGoSlowlyEnoughForTheOnlyOtherCopyToComeBack() throws Exception {
         int size = 18_000; // so that a message of a mebibyte passes in a fraction of the time-out
+        cluster.settings = builder -> builder.transferWhenSlow(false);
         Running a = cluster.startInSync("a", "b").get(0);
         cluster.logs.slowForce(GROUP, A, BUSY);
         try (Writers writers = new Writers(a, 64, size)) {

@@ -1,0 +1,40 @@
+package dev.handover.takeover.partition;
+
+import static dev.handover.takeover.partition.TestInstances.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.handover.NodeId;
+import dev.handover.replication.HaNode;
+import dev.handover.takeover.partition.TestInstances.One;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(120)
+class SlowInstanceTest {
+    @Test
+    void shouldBalanceOverTheOthersWhileAnInstanceIsSlow() throws Exception {
+        try (TestInstances instances = new TestInstances()) {
+            One a = instances.start("a");
+            One b = instances.start("b");
+            instances.start("c");
+            instances.awaitLoad(Map.of("a", 4, "b", 4, "c", 4));
+            instances.awaitSettled();
+            HaNode slow = a.node();
+            slow.groups().forEach(group -> instances.nodes.slowSyncs(group, NodeId.of("a"), Duration.ofMillis(60)));
+
+            instances.await("b and c share the partitions", () -> {
+                b.partitions().submit("key", bytes("x")).get(20, TimeUnit.SECONDS);
+                return instances.load().equals(Map.of("b", 6, "c", 6));
+            });
+
+            instances.awaitSettled();
+            assertThat(instances.load()).isEqualTo(Map.of("b", 6, "c", 6));
+            assertThat(slow.score().slow()).isTrue();
+            assertThat(b.node().leaderRanks(slow.groups().first()).get(slow.id()))
+                    .isNegative();
+        }
+    }
+}

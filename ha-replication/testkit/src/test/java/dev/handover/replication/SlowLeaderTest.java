@@ -1,0 +1,229 @@
+package dev.handover.replication;
+
+import static dev.handover.replication.TestCluster.GROUP;
+import static dev.handover.replication.TestCluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.handover.GroupId;
+import dev.handover.NodeId;
+import dev.handover.Repetitions;
+import dev.handover.Role;
+import dev.handover.continuity.Continuity;
+import dev.handover.event.HaEvent;
+import dev.handover.replication.TestCluster.Running;
+import dev.handover.replication.protocol.Message;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A leader that works, but is much slower than its followers. */
+@Timeout(120)
+class SlowLeaderTest {
+    private static final NodeId A = NodeId.of("a");
+    private static final NodeId B = NodeId.of("b");
+    private static final Duration SLOW = Duration.ofMillis(60);
+
+    private final TestCluster cluster = new TestCluster();
+    private final ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger reportsOfA = new AtomicInteger();
+    private final List<Thread> threads = new ArrayList<>();
+    private volatile boolean over;
+
+    @AfterEach
+    void close() throws InterruptedException {
+        stopThreads();
+        cluster.close();
+        assertThat(failures).as("no command fails").isEmpty();
+    }
+
+    private void stopThreads() throws InterruptedException {
+        over = true;
+        for (Thread thread : threads) {
+            thread.join();
+        }
+    }
+
+    private Running start(String id, Consumer<HaNode.Builder> settings) throws Exception {
+        cluster.network.watch((from, to, envelope) -> {
+            if (from.equals(A) && to.equals(B) && envelope.message() instanceof Message.Timings) {
+                reportsOfA.incrementAndGet();
+            }
+        });
+        cluster.settings = builder ->
+                settings.accept(builder.failureTimeout(Duration.ofSeconds(3)).commandTimeout(Duration.ofSeconds(15)));
+        return cluster.startInSync(id).get(0);
+    }
+
+    private Running start(String id) throws Exception {
+        return start(id, builder -> {});
+    }
+
+    private void repeat(Runnable step) {
+        Thread thread = new Thread(() -> {
+            try {
+                while (!over) {
+                    step.run();
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+                }
+            } catch (RuntimeException e) {
+                failures.add(e);
+            }
+        });
+        threads.add(thread);
+        thread.start();
+    }
+
+    private void writeThrough(Running node) {
+        repeat(() -> node.log().submit(new byte[10]).join());
+    }
+
+    private static boolean leads(Running node) {
+        return node.log().status().role() == Role.LEADER;
+    }
+
+    private static void awaitSlow(Running node) throws InterruptedException {
+        await(node.node().id() + " is slow", () -> node.node().score().slow());
+    }
+
+    /** Waits until node a has judged itself this many more times. */
+    private void awaitReports(int count) throws InterruptedException {
+        int enough = reportsOfA.get() + count;
+        await("a reports", () -> reportsOfA.get() >= enough);
+    }
+
+    private static List<HaEvent> transfersBy(Running node) {
+        return node.events().stream()
+                .filter(event -> event instanceof HaEvent.Transfer step && step.step() == HaEvent.TransferStep.ASKED)
+                .toList();
+    }
+
+    private void skip(Duration time) {
+        cluster.running.values().forEach(one -> one.node().runtime().slowness().skip(time));
+    }
+
+    @Test
+    void shouldHandOverRecordWhyAndNotMoveTheGroupAgainForTenMinutes() throws Exception {
+        Running b = start("b");
+        Running a = start("a");
+        Running c = start("c", builder -> builder.priority(-1));
+        writeThrough(c);
+        cluster.logs.slowForce(GROUP, B, SLOW);
+        await("a leads", () -> leads(a));
+        String why = "the own disk is slow: a sync takes ";
+        assertThat(a.log().status().configuration().reason()).contains(why);
+        assertThat(b.node().score().reason()).contains("the disk is slow");
+        await("it is recorded", () -> Continuity.of(c.node()).export().contains(why));
+
+        cluster.logs.slowForce(GROUP, B, Duration.ZERO);
+        cluster.logs.slowForce(GROUP, A, SLOW);
+        awaitSlow(a);
+        awaitReports(3);
+        assertThat(transfersBy(a)).isEmpty();
+        skip(Duration.ofMinutes(10));
+        await("another node leads", () -> leads(b) || leads(c));
+    }
+
+    @Test
+    void shouldGiveAPreferredLeaderNothingBackUntilItHasBeenWellForAWhile() throws Exception {
+        Duration timeout = Duration.ofMillis(400); // a preferred node gets the leadership after ten of them
+        Running a = start("a", builder -> builder.failureTimeout(timeout).priority(5));
+        Running b = start("b", builder -> builder.failureTimeout(timeout));
+        writeThrough(b);
+        cluster.logs.slowForce(GROUP, A, SLOW);
+        awaitSlow(a);
+        await("b leads", () -> leads(b));
+        cluster.logs.slowForce(GROUP, A, Duration.ZERO);
+        await("a is well", () -> a.node().score().reason().startsWith("well for "));
+        awaitReports(25);
+        assertThat(transfersBy(b)).noneMatch(event -> event.toString().contains("preferred"));
+        assertThat(b.node().leaderRanks(GROUP).get(A)).isNegative();
+
+        skip(Duration.ofMinutes(10));
+        await("a leads again", () -> leads(a));
+        assertThat(a.node().score().slow()).isFalse();
+    }
+
+    @Test
+    void shouldStayWhileAutomaticActionsAreStopped() throws Exception {
+        Running a = start("a");
+        Running b = start("b");
+        Continuity.of(b.node()).drills().stop("operator", "sales day").get(20, TimeUnit.SECONDS);
+        await("a knows", () -> !a.node().runtime().peers().allowsAutomaticTransfers());
+        writeThrough(a);
+        cluster.logs.slowForce(GROUP, A, SLOW);
+        awaitSlow(a);
+        awaitReports(3);
+        assertThat(transfersBy(a)).isEmpty();
+        assertThat(b.node().leaderRanks(GROUP))
+                .as("so that no balancing moves it")
+                .containsEntry(A, 0);
+
+        Continuity.of(b.node()).drills().allow("operator").get(20, TimeUnit.SECONDS);
+        await("b leads", () -> leads(b));
+    }
+
+    @Test
+    void shouldOnlyMeasureIfItIsSwitchedOff() throws Exception {
+        Running a = start("a", builder -> builder.transferWhenSlow(false));
+        Running b = start("b");
+        writeThrough(a);
+        cluster.logs.slowForce(GROUP, A, SLOW);
+        awaitSlow(a);
+        awaitReports(3);
+        assertThat(transfersBy(a)).isEmpty();
+        assertThat(b.node().runtime().slowness().slowNodes()).isEmpty();
+    }
+
+    @Test
+    @Tag(Repetitions.LONG)
+    void shouldSpreadAllGroupsOfTheSlowNodeAlsoIdleOnes() throws Exception {
+        List<Running> nodes = List.of(start("a"), start("b"), start("c"));
+        List<GroupId> groups = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            groups.add(GroupId.of("idle" + i));
+            for (Running one : nodes) {
+                one.node()
+                        .join(groups.get(i), new TestCluster.Journal())
+                        .awaitInSync(TestCluster.LONG)
+                        .get(30, TimeUnit.SECONDS);
+            }
+        }
+        writeThrough(nodes.get(0));
+        cluster.logs.slowForce(GROUP, A, SLOW);
+        await("a leads nothing", () -> groups.stream().map(this::leaderOf).noneMatch(A::equals));
+        assertThat(groups.stream().map(this::leaderOf)).contains(B, NodeId.of("c"));
+    }
+
+    private NodeId leaderOf(GroupId group) {
+        return cluster.store.configuration(group).orElseThrow().leader().node();
+    }
+
+    @Test
+    void shouldMeasurePausesOfTheEventLoop() throws Exception {
+        Running a = start("a");
+        start("b");
+        writeThrough(start("c"));
+        AtomicInteger most = new AtomicInteger();
+        cluster.network.watch((from, to, envelope) -> {
+            if (from.equals(A) && envelope.message() instanceof Message.Timings timings) {
+                most.accumulateAndGet(TimingReport.decode(timings.content()).pausedPermille(), Math::max);
+            }
+        });
+        a.node().runtime().loop().run(() -> {
+            long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(500);
+            while (end - System.nanoTime() > 0) {
+                LockSupport.parkNanos(end - System.nanoTime());
+            }
+        });
+        await("a reports a tenth of the last five seconds", () -> most.get() >= 95);
+    }
+}
