@@ -25,6 +25,7 @@ record NodeOptions(
         SpareSetting.Wish spare,
         SortedMap<String, String> attributes,
         boolean transferToPreferred,
+        boolean transferWhenSlow,
         boolean recordsFailovers,
         Targets continuityTargets,
         @Nullable ArchiveSettings archive) {
