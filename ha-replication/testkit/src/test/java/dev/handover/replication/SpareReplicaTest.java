@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
+import dev.handover.Role;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.replication.TestCluster.Running;
@@ -116,7 +117,7 @@ class SpareReplicaTest {
         cluster.network.cut(NodeId.of("a"), NodeId.of("b")); // b gets no proof that a is dead
         Running c = cluster.start("c");
 
-        await("c leads", () -> c.log().isLeader());
+        await("c leads", () -> c.log().status().role() == Role.LEADER);
 
         get(c.log().submit(bytes("next")));
         assertThat(c.journal().commands).startsWith(MISSED.toArray(String[]::new)).endsWith("next");
