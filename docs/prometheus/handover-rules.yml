@@ -66,6 +66,14 @@ groups:
         annotations:
           summary: "a follower of {{ $labels.group }} has been 10,000 entries behind for five minutes"
           remedy: "look at its disk and its network"
+      - alert: HandoverNodeSlow
+        expr: handover_slow == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.node }} has counted as slow for a quarter of an hour"
+          remedy: "its operations page and its log name the reason; docs/monitoring.md, slow nodes"
       - alert: HandoverStoreUnreachable
         expr: handover_store_reachable == 0
         for: 10s

@@ -54,6 +54,7 @@ class SharedStatePageTest {
             page.onDialog(dialog -> complaints.add(dialog.message()));
             page.navigate("http://127.0.0.1:" + server.address().getPort() + "/");
             shows(page, "group g", "leader here");
+            shows(page, "speed this node", "times slower than others");
 
             SharedState here = SharedState.join(nodes.a);
             here.map("prices").put("tea", "3.20");

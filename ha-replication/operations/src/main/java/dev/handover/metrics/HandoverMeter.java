@@ -128,6 +128,16 @@ enum HandoverMeter {
             "voters",
             "voters that do not answer this node; while most of them do not, no failover is possible; only with voters",
             "node"),
+    SLOWNESS(
+            "handover.slowness",
+            "",
+            "how many times slower this node's disk, process or network is than that of most other nodes; 1 if it is not slower, or there is nothing to compare",
+            "node"),
+    SLOW(
+            "handover.slow",
+            "",
+            "1 if this node was at least four times slower for some time, and has not been well for long enough since",
+            "node"),
     ARCHIVE_BEHIND(
             "handover.archive.behind",
             "entries",

@@ -10,6 +10,7 @@ import dev.handover.event.HaEvent.TakeOverStep;
 import dev.handover.event.HaEvent.TransferStep;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.NodeScore;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.StoreStatus;
 import io.micrometer.core.instrument.Counter;
@@ -273,6 +274,8 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
                     .tags("node", node.id().value())
                     .register(registry));
             ContinuityMeters.ofNode(node, registry, ofNode);
+            ofNode.add(score(HandoverMeter.SLOWNESS, NodeScore::slowness));
+            ofNode.add(score(HandoverMeter.SLOW, score -> score.slow() ? 1 : 0));
             if (node.voterStatus().isPresent()) {
                 ofNode.add(
                         voters(HandoverMeter.VOTERS, status -> status.voters().size()));
@@ -281,6 +284,13 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
             }
             events = node.events().subscribe(this::accept);
             node.groups().forEach(this::of);
+        }
+
+        private Gauge score(HandoverMeter meter, ToDoubleFunction<NodeScore> value) {
+            return Gauge.builder(meter.id(), node, it -> value.applyAsDouble(it.score()))
+                    .description(meter.help())
+                    .tags("node", node.id().value())
+                    .register(registry);
         }
 
         private Gauge voters(HandoverMeter meter, ToDoubleFunction<VoterStatus> value) {

@@ -243,6 +243,7 @@ public final class OpsModel implements AutoCloseable {
                 .forEach((id, detail) ->
                         shown.add(new OpsItem("node ids", id.value(), OpsLevel.BAD, "used twice", new TreeMap<>())));
         shown.addAll(OpsVoters.items(node));
+        shown.add(OpsScore.item(node.score()));
         services.values().forEach(service -> shown.add(service.item()));
         shown.addAll(OpsSharedStates.items(node));
         shown.addAll(OpsOutboxes.items(node));

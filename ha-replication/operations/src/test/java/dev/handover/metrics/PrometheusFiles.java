@@ -126,6 +126,13 @@ final class PrometheusFiles {
                         "a follower of {{ $labels.group }} has been 10,000 entries behind for five minutes",
                         "look at its disk and its network"),
                 new Alert(
+                        "HandoverNodeSlow",
+                        name(HandoverMeter.SLOW) + " == 1",
+                        "15m", // a node that has handed over counts as slow for ten minutes after it is well again
+                        "warning",
+                        "{{ $labels.node }} has counted as slow for a quarter of an hour",
+                        "its operations page and its log name the reason; docs/monitoring.md, slow nodes"),
+                new Alert(
                         "HandoverStoreUnreachable",
                         name(HandoverMeter.STORE_REACHABLE) + " == 0",
                         "10s",

@@ -300,6 +300,30 @@ class PrometheusFilesTest {
                 Files.writeString(directory.resolve("test.yml"), test).toString());
     }
 
+    /** Node b is slow for a minute, hands over, and counts as slow for ten more. */
+    @Test
+    void shouldFireOnlyForANodeThatStaysSlow() throws Exception {
+        needPromtool();
+        String slow = PrometheusFiles.name(HandoverMeter.SLOW);
+        String test = "rule_files: [" + PrometheusFiles.RULES.toAbsolutePath().normalize() + "]\n"
+                + "evaluation_interval: 1m\ntests:\n  - interval: 1m\n    input_series:\n"
+                + series(slow + "{node=\"a\"}", "0 1x20 0x10")
+                + series(slow + "{node=\"b\"}", "0x4 1x11 0x15")
+                + "    alert_rule_test:\n"
+                + none("15m", "HandoverNodeSlow")
+                + fires(
+                        "16m",
+                        "HandoverNodeSlow",
+                        "{severity: warning, node: a}",
+                        "a has counted as slow for a quarter of an hour",
+                        "its operations page and its log name the reason; docs/monitoring.md, slow nodes")
+                + none("23m", "HandoverNodeSlow");
+        promtool(
+                "test",
+                "rules",
+                Files.writeString(directory.resolve("test.yml"), test).toString());
+    }
+
     /** Node b is cut off, and has an old copy. The leadership of "full" moves from a to c after 90 s. */
     @Test
     void shouldFireForTheOutboxAndTheSharedStateOfTheLeader() throws Exception {

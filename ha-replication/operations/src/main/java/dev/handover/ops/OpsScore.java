@@ -1,0 +1,20 @@
+package dev.handover.ops;
+
+import dev.handover.replication.NodeScore;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Shows how slow this node is compared with the others, and why. */
+final class OpsScore {
+    private OpsScore() {}
+
+    static OpsItem item(NodeScore score) {
+        return new OpsItem(
+                "speed",
+                "this node",
+                score.slow() ? OpsLevel.WARN : OpsLevel.OK,
+                score.slow() ? "slow" : "not slow",
+                new TreeMap<>(Map.of("times slower than others", score.slowness())),
+                score.reason());
+    }
+}
