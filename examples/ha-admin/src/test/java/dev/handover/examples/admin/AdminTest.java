@@ -275,7 +275,7 @@ class AdminTest {
         assertThat(run("", with(show, "--json"))).isEqualTo(Admin.OK);
         assertThat(StrictJson.object(out)).containsEntry("reason", reason);
         assertThat(run("", show)).isEqualTo(Admin.OK);
-        assertThat(out.lines()).hasSize(10).noneMatch(line -> line.startsWith("leader: b"));
+        assertThat(out.lines()).hasSize(11).noneMatch(line -> line.startsWith("leader: b"));
         assertThat(out).contains("reason: said \"no\"\\\\nleader: b\\r\\t\\u001b[31mred\\u202e \u00fc \ud83d\ude00\n");
 
         String name = "a\"\n\u001b[2J";
