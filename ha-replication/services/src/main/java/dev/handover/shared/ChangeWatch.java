@@ -54,6 +54,9 @@ final class ChangeWatch implements Registration, Runnable {
         } catch (RuntimeException | Error e) {
             LOG.error("a listener of {} has failed", thread.getName(), e);
         }
+        if (Thread.interrupted()) { // otherwise this thread could never wait again
+            LOG.debug("a listener of {} has interrupted its thread", thread.getName());
+        }
     }
 
     @Override

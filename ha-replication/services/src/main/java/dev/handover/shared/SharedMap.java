@@ -6,6 +6,7 @@ import dev.handover.replication.typed.Codec;
 import dev.handover.shared.Content.Entry;
 import dev.handover.shared.Request.Condition;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
@@ -151,12 +152,14 @@ public final class SharedMap<K, V> {
     /** Replaces the value if it equals {@code expected}, and returns whether it did. */
     public boolean replace(K key, V expected, V value) {
         Objects.requireNonNull(expected, "expected");
-        boolean[] replaced = new boolean[1];
-        compute(key, present -> {
-            replaced[0] = expected.equals(present);
-            return replaced[0] ? value : present;
-        });
-        return replaced[0];
+        String text = text(key);
+        byte[] bytes = encode(text, value);
+        Boolean replaced = update(
+                text,
+                present -> expected.equals(decodeOrNull(text, present))
+                        ? new Update<>(bytes, true)
+                        : new Update<>(present == null ? null : present.value(), false));
+        return Boolean.TRUE.equals(replaced);
     }
 
     /**
@@ -164,42 +167,77 @@ public final class SharedMap<K, V> {
      * stock.compute("tea", left -> left == null ? 10 : left - 1)}.
      *
      * @param change gets the present value, or null if there is none, and returns the new one, or null to remove it. It
-     *     runs on the calling thread, and again if another instance has changed the value meanwhile. If it throws,
-     *     nothing has changed, and the caller gets the exception
+     *     runs on the calling thread, and again if another instance has changed the value meanwhile. It may
+     *     modify its argument and return it. If it throws for the newest value, nothing has changed, and the caller
+     *     gets the exception
      * @return what the function has returned at last
      */
     public @Nullable V compute(K key, UnaryOperator<@Nullable V> change) {
         String text = text(key);
-        ReentrantLock turn = turns[Math.floorMod(text.hashCode(), STRIPES)];
+        return update(text, present -> {
+            V after = change.apply(decodeOrNull(text, present));
+            return new Update<>(after == null ? null : encode(text, after), after);
+        });
+    }
+
+    /**
+     * What a call makes of an entry.
+     *
+     * @param value the new value; null removes the entry
+     * @param result what the call returns
+     */
+    private record Update<R>(byte @Nullable [] value, @Nullable R result) {}
+
+    private interface Updater<R> {
+        Update<R> apply(@Nullable Entry present);
+    }
+
+    /**
+     * Begins with the local copy of the entry, which may be old. So every outcome of the function is confirmed, also an
+     * exception and a value that stays the same.
+     */
+    private <R> @Nullable R update(String key, Updater<R> function) {
+        ReentrantLock turn = turns[Math.floorMod(key.hashCode(), STRIPES)];
         turn.lock();
         try {
-            Entry present = machine.content().map(name).get(text); // may be old; the condition finds out
+            Entry present = machine.content().map(name).get(key);
             while (true) {
-                V before = decodeOrNull(text, present);
-                V after = change.apply(before);
-                if (Objects.equals(before, after)) {
-                    Entry confirmed = newest(text);
-                    if (version(confirmed) == version(present)) {
-                        return after;
+                long version = version(present);
+                Update<R> update;
+                try {
+                    update = function.apply(present);
+                } catch (RuntimeException e) {
+                    present = newest(key);
+                    if (version(present) == version) {
+                        throw e;
                     }
-                    present = confirmed;
                     continue;
                 }
-                byte[] answer = calls.submit(new Request.Set(
-                        name,
-                        text,
-                        present == null ? Condition.ABSENT : Condition.VERSION,
-                        version(present),
-                        0,
-                        after == null ? null : encode(text, after)));
+                if (Arrays.equals(update.value, present == null ? null : present.value())) {
+                    present = newest(key);
+                    if (version(present) == version) {
+                        return update.result;
+                    }
+                    continue;
+                }
+                Condition condition = present == null ? Condition.ABSENT : Condition.VERSION;
+                byte[] answer = calls.submit(new Request.Set(name, key, condition, version, 0, update.value));
                 if (answer[0] == Answers.STORED) {
-                    return after;
+                    return update.result;
                 }
                 present = Answers.present(answer);
             }
         } finally {
             turn.unlock();
         }
+    }
+
+    /** After a snapshot was installed, all entries are other objects. */
+    private static boolean isSame(@Nullable Entry one, @Nullable Entry other) {
+        return one != null
+                && other != null
+                && one.version() == other.version()
+                && Arrays.equals(one.value(), other.value());
     }
 
     private static long version(@Nullable Entry entry) {
@@ -239,10 +277,12 @@ public final class SharedMap<K, V> {
                 Trie<Entry> now = machine.content().map(name);
                 Trie<Entry> before = seen;
                 seen = now;
-                now.differences(
-                        before,
-                        (key, old, changed) -> watch.call(() -> listener.accept(
-                                new Change<>((K) key, decodeOrNull(key, old), decodeOrNull(key, changed)))));
+                now.differences(before, (key, old, changed) -> {
+                    if (!isSame(old, changed)) {
+                        watch.call(() -> listener.accept(
+                                new Change<>((K) key, decodeOrNull(key, old), decodeOrNull(key, changed))));
+                    }
+                });
             }
         });
     }

@@ -1,0 +1,152 @@
+package dev.handover.shared;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.handover.Registration;
+import dev.handover.replication.Command;
+import dev.handover.replication.StateMachine;
+import dev.handover.replication.StateSnapshot;
+import dev.handover.replication.typed.Codec;
+import dev.handover.testkit.InMemoryCluster;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Which changes functions make, and which ones listeners get. */
+@Timeout(120)
+class MapChangesTest {
+    private final InMemoryCluster<StateMachine> cluster = InMemoryCluster.start(1, SharedState::stateMachine);
+    private final SharedState shared = SharedState.of(cluster.log("node-1"), cluster.stateMachine("node-1"));
+
+    /** Equal by its id, as entities often are. */
+    private record Customer(String id, String town) {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Customer that && id.equals(that.id);
+        }
+
+        @Override
+        public int hashCode() {
+            return id.hashCode();
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void shouldStoreAValueThatTheFunctionHasModified() {
+        SharedMap<String, List<String>> carts = shared.map("carts", new Codec<>() {
+            @Override
+            public byte[] encode(List<String> value) {
+                return String.join(",", value).getBytes(UTF_8);
+            }
+
+            @Override
+            public List<String> decode(byte[] bytes) {
+                return new ArrayList<>(List.of(new String(bytes, UTF_8).split(",")));
+            }
+        });
+        carts.put("cart", List.of("tea"));
+        carts.compute("cart", cart -> {
+            cart.add("milk");
+            return cart;
+        });
+        assertThat(carts.get("cart")).containsExactly("tea", "milk");
+    }
+
+    @Test
+    void shouldStoreAValueThatEqualsThePresentOneAndDiffers() {
+        SharedMap<String, Customer> customers = shared.map("customers", new Codec<>() {
+            @Override
+            public byte[] encode(Customer value) {
+                return (value.id + value.town).getBytes(UTF_8);
+            }
+
+            @Override
+            public Customer decode(byte[] bytes) {
+                String text = new String(bytes, UTF_8);
+                return new Customer(text.substring(0, 1), text.substring(1));
+            }
+        });
+        customers.put("c", new Customer("7", "Oslo"));
+        customers.compute("c", customer -> new Customer("7", "Rome"));
+        assertThat(customers.get("c").town).isEqualTo("Rome");
+        assertThat(customers.replace("c", new Customer("7", "Rome"), new Customer("7", "Bern")))
+                .isTrue();
+        assertThat(customers.get("c").town).isEqualTo("Bern");
+    }
+
+    /** The local copy can lack even a change that this instance has just made. */
+    @Test
+    void shouldCallTheFunctionAgainIfItHasThrownForAnOldValue() {
+        SharedMap<String, String> stock = shared.map("stock");
+        assertThat(stock.compute("tea", left -> {
+                    if (left == null) {
+                        shared.map("stock").put("tea", "1"); // makes the argument an old value
+                        throw new IllegalStateException("sold out");
+                    }
+                    return "0";
+                }))
+                .isEqualTo("0");
+        assertThatThrownBy(() -> stock.compute("tea", left -> {
+                    throw new IllegalStateException("sold out");
+                }))
+                .hasMessage("sold out");
+        assertThat(stock.get("tea")).isEqualTo("0");
+    }
+
+    private static void put(SharedMachine machine, long index, String key) {
+        Request request = new Request.Set("m", key, Request.Condition.NONE, 0, 0, "v".getBytes(UTF_8));
+        machine.apply(new Command(index, 1, 1, request.toBytes()));
+    }
+
+    @Test
+    void shouldReportOnlyWhatHasChangedWhenASnapshotIsInstalled() throws Exception {
+        SharedMachine machine = new SharedMachine();
+        BlockingQueue<String> keys = new LinkedBlockingQueue<>();
+        put(machine, 1, "old");
+        Registration listener =
+                SharedState.of(cluster.log("node-1"), machine).map("m").onChange(change -> keys.add(change.key()));
+        try (listener) {
+            assertThat(keys.poll(30, TimeUnit.SECONDS)).isEqualTo("old");
+            SharedMachine ahead = new SharedMachine();
+            put(ahead, 1, "old");
+            put(ahead, 2, "new");
+            ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+            ((StateSnapshot.Handle) ahead.snapshot()).write(snapshot);
+            machine.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+            assertThat(keys.poll(30, TimeUnit.SECONDS)).isEqualTo("new");
+            put(machine, 3, "last");
+            assertThat(keys.poll(30, TimeUnit.SECONDS)).isEqualTo("last");
+        }
+    }
+
+    /** Otherwise the thread would spin between changes. */
+    @Test
+    void shouldClearAnInterruptThatAListenerLeavesBehind() throws Exception {
+        SharedMap<String, String> map = shared.map("m");
+        BlockingQueue<Boolean> interrupted = new LinkedBlockingQueue<>();
+        Registration listener = map.onChange(change -> {
+            interrupted.add(Thread.currentThread().isInterrupted());
+            Thread.currentThread().interrupt();
+        });
+        try (listener) {
+            for (String key : List.of("a", "b")) {
+                map.put(key, "v");
+                assertThat(interrupted.poll(30, TimeUnit.SECONDS)).isFalse();
+            }
+        }
+    }
+}
