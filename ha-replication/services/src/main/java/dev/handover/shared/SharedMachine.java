@@ -89,7 +89,7 @@ final class SharedMachine implements StateMachine {
             return Answers.number(next == now ? 0 : 1);
         }
         if (request instanceof Request.Use use) {
-            become(now.used(use));
+            become(now.used(use, command.timestampMillis()));
             return Answers.limits(content.limits(), use.limits());
         }
         return Answers.number(applyToLocks(now, request, command));

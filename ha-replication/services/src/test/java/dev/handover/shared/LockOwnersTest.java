@@ -1,0 +1,94 @@
+package dev.handover.shared;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.handover.ReplicaClosedException;
+import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.StateMachine;
+import dev.handover.replication.VotingNodes;
+import dev.handover.testkit.InMemoryCluster;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** When a lock or a request for it is taken from a process, and what a waiting call does then. */
+@Timeout(120)
+class LockOwnersTest {
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    private final InMemoryCluster<StateMachine> cluster = InMemoryCluster.start(3, SharedState::stateMachine);
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private SharedState on(String node) {
+        return SharedState.of(cluster.log(node), cluster.stateMachine(node));
+    }
+
+    /** A new leader may know that a node refused connections, and not that it was started again. */
+    @Test
+    void shouldLeaveALockToAProcessThatIsNewerThanTheRefusalOfItsNode() {
+        ReplicatedLog log = cluster.log("node-1");
+        ReplicatedLog withOldRefusal = (ReplicatedLog) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ReplicatedLog.class},
+                (proxy, method, arguments) ->
+                        method.getName().equals("hasEnded") ? true : method.invoke(log, arguments));
+        SharedState leader = SharedState.of(withOldRefusal, cluster.stateMachine("node-1"));
+        SharedLock held = on("node-3").tryLock("billing", Duration.ZERO);
+        assertThat(leader.tryLock("billing", Duration.ofMillis(1200))).isNull(); // the leader looks twice
+        assertThat(held.isValid()).isTrue();
+    }
+
+    private Future<SharedLock> waitOn(String node) throws Exception {
+        SharedState state = on(node);
+        FutureTask<SharedLock> call = new FutureTask<>(() -> state.tryLock("billing", HOUR));
+        Thread thread = new Thread(call);
+        thread.setDaemon(true);
+        thread.start();
+        VotingNodes.await(
+                "the call waits", () -> state.status().locks().stream().anyMatch(lock -> lock.waiting() == 1));
+        return call;
+    }
+
+    @Test
+    void shouldAskAgainWhenTheRequestWasDroppedDuringASilence() throws Exception {
+        SharedLock held = on("node-1").tryLock("billing", Duration.ZERO);
+        Future<SharedLock> call = waitOn("node-2");
+        Content content = cluster.read("node-1", machine -> ((SharedMachine) machine).content());
+        UUID silent = content.locks().get("billing").waiting().get(0).process();
+        long seen = content.processes().get(silent.toString()).seen();
+        on("node-1").calls().submit(new Request.Gone(silent, seen)); // as the leader does after ten seconds
+        held.close();
+        assertThat(call.get(30, TimeUnit.SECONDS).isValid()).isTrue();
+    }
+
+    @Test
+    void shouldEndAWaitWhenTheNodeIsClosed() throws Exception {
+        assertThat(on("node-1").tryLock("billing", Duration.ZERO)).isNotNull();
+        Future<SharedLock> call = waitOn("node-2");
+        cluster.stop("node-2");
+        assertThatThrownBy(() -> call.get(30, TimeUnit.SECONDS)).hasCauseInstanceOf(ReplicaClosedException.class);
+    }
+
+    @Test
+    void shouldReturnNullToAThreadThatIsInterruptedBeforeTheAnswer() {
+        SharedState state = on("node-2");
+        assertThat(state.tryLock("billing", Duration.ZERO)).isNotNull();
+        Thread.currentThread().interrupt();
+        try {
+            assertThat(state.tryLock("billing", HOUR)).isNull();
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
+    }
+}
