@@ -237,8 +237,8 @@ final class OutboxDelivery {
     }
 
     private void call(Link now, List<Message> messages) {
-        Sender to = begin();
-        if (to == null || messages.isEmpty()) {
+        Sender to = messages.isEmpty() ? null : begin(); // a late acknowledgement may have removed them
+        if (to == null) {
             return;
         }
         long begun = System.nanoTime();

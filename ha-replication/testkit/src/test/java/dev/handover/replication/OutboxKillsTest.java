@@ -12,17 +12,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Messages while leaders are killed: none is lost, and none comes before an earlier one. */
+/**
+ * Messages while leaders are killed: none is lost, and none comes before an earlier one. The property {@code
+ * handover.kills} sets the number of kills.
+ */
 @Tag(Repetitions.TAG)
 @Timeout(3600)
 class OutboxKillsTest {
-    private static final int KILLS = Repetitions.of(8, 1000);
+    private static final int KILLS = Integer.getInteger("handover.kills", Repetitions.of(8, 1000));
     private static final int WRITERS = 4;
 
     private final Recipient recipient = new Recipient();
@@ -62,24 +67,25 @@ class OutboxKillsTest {
     void shouldDeliverEveryMessageInItsOrderWhileLeadersAreKilled() throws Exception {
         try (InMemoryCluster<MailMachine> cluster = InMemoryCluster.start(
                 3, this::machine, builder -> builder.snapshotBytes(64 << 10).snapshotMarginBytes(0))) {
-            List<Thread> writers = new ArrayList<>();
+            List<Future<?>> writers = new ArrayList<>();
             for (int i = 0; i < WRITERS; i++) { // node-3 is never killed, so that its callers go on
                 String name = (char) ('a' + i) + "-";
-                Thread writer = new Thread(() -> write(cluster.log("node-3"), name));
-                writer.start();
+                FutureTask<?> writer = new FutureTask<>(() -> write(cluster.log("node-3"), name), null);
+                new Thread(writer).start();
                 writers.add(writer);
             }
             for (int i = 0; i < KILLS; i++) {
                 int before = recipient.size();
-                cluster.transfer(i % 2 == 0 ? "node-1" : "node-2");
+                String leader = i % 2 == 0 ? "node-1" : "node-2";
+                cluster.transfer(leader);
                 VotingNodes.await("messages arrive", () -> recipient.size() >= before + 20);
-                String killed = cluster.killLeader();
-                cluster.restart(killed);
+                cluster.kill(leader);
+                cluster.restart(leader);
                 cluster.awaitInSync();
             }
             ended.set(true);
-            for (Thread writer : writers) {
-                writer.join();
+            for (Future<?> writer : writers) {
+                writer.get();
             }
             long commands = cluster.read("node-3", MailMachine::commands);
             VotingNodes.await("all arrive", () -> recipient.size() >= commands);
@@ -90,6 +96,8 @@ class OutboxKillsTest {
                     assertThat(arrived.get(number - 1)).as("message " + number).isEqualTo(command));
             System.out.println(KILLS + " leaders killed, " + commands + " messages arrived in " + calls + " calls, "
                     + answered.size() + " commands were acknowledged");
+        } finally {
+            ended.set(true);
         }
     }
 }

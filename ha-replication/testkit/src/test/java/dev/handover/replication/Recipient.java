@@ -11,6 +11,9 @@ import java.util.TreeMap;
 public final class Recipient {
     private final Map<Long, String> byId = new TreeMap<>();
     private final List<String> inOrder = new ArrayList<>();
+    /** Kept for the test's thread, because an outbox only logs what its sender throws. */
+    private final List<String> faults = new ArrayList<>();
+
     private long highest;
     private int calls;
 
@@ -20,8 +23,10 @@ public final class Recipient {
         for (Outbox.Message message : messages) {
             String text = MailMachine.text(message.payload());
             String before = byId.put(message.id(), text);
-            if (before != null) {
-                assertThat(text).as("message " + message.id()).isEqualTo(before);
+            if (before != null && !before.equals(text)) {
+                faults.add("message " + message.id() + " was " + before + ", and is " + text);
+            } else if (before == null && message.id() < highest) {
+                faults.add("message " + message.id() + " came first after " + highest);
             }
             if (message.id() > highest) {
                 highest = message.id();
@@ -31,6 +36,7 @@ public final class Recipient {
     }
 
     public synchronized List<String> inOrder() {
+        assertThat(faults).isEmpty();
         return List.copyOf(inOrder);
     }
 

@@ -1,0 +1,66 @@
+package dev.handover.replication;
+
+import static dev.handover.replication.MailMachine.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.handover.GroupId;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** An order of events that nodes produce only by chance. */
+@Timeout(120)
+class OutboxDeliveryTest {
+    private final Outbox outbox = new Outbox();
+    private final CountDownLatch emptied = new CountDownLatch(1);
+
+    private final class Link implements OutboxDelivery.Link {
+        @Override
+        public String label() {
+            return "[g a]";
+        }
+
+        @Override
+        public GroupId group() {
+            return GroupId.of("emptied");
+        }
+
+        /** The first time, an acknowledgement of all messages is applied meanwhile. */
+        @Override
+        public boolean confirmsLeadership() {
+            if (emptied.getCount() > 0) {
+                acknowledge(Long.MAX_VALUE);
+                emptied.countDown();
+            }
+            return true;
+        }
+
+        @Override
+        public void acknowledge(long upTo) {
+            outbox.state().delivered(upTo);
+        }
+    }
+
+    @Test
+    void shouldRepeatNothingAfterARoundThatFoundNoMessages() throws Exception {
+        Recipient recipient = new Recipient();
+        OutboxDelivery delivery = outbox.delivery();
+        outbox.add(bytes("first"));
+        outbox.deliver(recipient::take);
+        delivery.connect(new Link());
+        delivery.leads(true);
+        assertThat(emptied.await(30, TimeUnit.SECONDS)).isTrue();
+        TestCluster.await("the round has ended", () -> Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().equals("handover-emptied-outbox"))
+                .allMatch(thread -> thread.getState() == Thread.State.TIMED_WAITING));
+        delivery.leads(false); // there is no call to interrupt
+        delivery.leads(true);
+
+        outbox.add(bytes("second"));
+        delivery.look();
+        TestCluster.await("it is acknowledged", () -> outbox.backlog().messages() == 0);
+        assertThat(recipient.calls()).isEqualTo(1);
+        delivery.disconnect();
+    }
+}
