@@ -27,6 +27,9 @@ final class SimClient {
     /** Lets commands wait while a leader asks for it; in one of seven worlds. */
     private final boolean waitsWhenAsked;
 
+    /** Chooses the commands and keeps the history; null in most worlds. */
+    private final SimService service = SimService.present();
+
     private NodeId leader;
     private int underWay;
     private boolean opening;
@@ -37,6 +40,9 @@ final class SimClient {
         name = "client" + number;
         lastSeen = new long[sim.parameters.keys];
         waitsWhenAsked = Math.floorMod(sim.seed(), 7) == 1;
+        if (service != null && number == 0) {
+            service.begin(sim.seed());
+        }
     }
 
     boolean isIdle() {
@@ -89,6 +95,9 @@ final class SimClient {
             return new Input(key, Kind.READ, 0, 0);
         }
         long value = sim.nextValue();
+        if (service != null) {
+            service.choose(value, key);
+        }
         return switch (sim.dice.below(4)) {
             case 0 -> new Input(key, Kind.WRITE, value, 0);
             case 1 -> new Input(key, Kind.COMPARE_AND_SET, value, lastSeen[key]);
@@ -185,7 +194,11 @@ final class SimClient {
                     if (input.kind() == Kind.READ) {
                         lastSeen[input.key()] = result;
                     }
-                    sim.history.add(Operation.answered(name, input, result, invoked, sim.nextMoment()));
+                    if (service == null) {
+                        sim.history.add(Operation.answered(name, input, result, invoked, sim.nextMoment()));
+                    } else {
+                        service.answered(name, input.key(), input.value(), result, invoked, sim.nextMoment());
+                    }
                 }
             } else if (status == Message.Status.SESSION_EXPIRED) {
                 if (sessionId == session) {
@@ -204,8 +217,10 @@ final class SimClient {
 
         private void giveUp() {
             finish();
-            if (input != null) {
+            if (input != null && service == null) {
                 sim.history.add(Operation.unknown(name, input, invoked));
+            } else if (input != null && input.kind() != Kind.READ) {
+                service.unknown(name, input.key(), input.value(), invoked);
             }
         }
 

@@ -59,10 +59,19 @@ final class SimStateMachine {
     }
 
     private final long[] numbers = new long[8];
+    /** Takes the place of the numbers; null in most worlds. */
+    private final SimService.Machine service =
+            SimService.present() == null ? null : SimService.present().newMachine();
+
     private long digest;
 
     byte[] apply(LogEntry entry) {
         Input input = Input.decode(entry.payload());
+        if (service != null) {
+            long answer = service.apply(input.value, entry);
+            mixIn(answer);
+            return ByteBuffer.allocate(Long.BYTES).putLong(answer).array();
+        }
         long before = numbers[input.key];
         numbers[input.key] = input.next(before);
         mixIn(numbers[input.key]);
@@ -71,7 +80,7 @@ final class SimStateMachine {
     }
 
     long read(int key) {
-        return numbers[key];
+        return service == null ? numbers[key] : service.read(key);
     }
 
     void mixIn(long value) {
@@ -88,6 +97,9 @@ final class SimStateMachine {
             out.writeLong(number);
         }
         out.writeLong(digest);
+        if (service != null) {
+            service.save(out);
+        }
     }
 
     void load(DataInput in) throws IOException {
@@ -95,6 +107,9 @@ final class SimStateMachine {
             numbers[i] = in.readLong();
         }
         digest = in.readLong();
+        if (service != null) {
+            service.load(in);
+        }
     }
 
     static long result(byte[] result) {
