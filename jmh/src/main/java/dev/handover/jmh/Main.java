@@ -3,13 +3,14 @@ package dev.handover.jmh;
 import dev.handover.jmh.cluster.ClusterBenchmark;
 import dev.handover.jmh.groups.ManyGroups;
 import dev.handover.jmh.groups.ReadKinds;
+import dev.handover.jmh.shared.LargeMap;
 import dev.handover.jmh.snapshots.SnapshotBenchmark;
 import java.util.Arrays;
 
 /**
  * Entry point of the jar. {@code cluster} compares whole clusters, {@code groups} measures many groups on three nodes,
- * {@code reads} measures every kind of read, and {@code snapshots} measures the cost of snapshots. All other arguments
- * are passed to JMH.
+ * {@code reads} measures every kind of read, {@code snapshots} measures the cost of snapshots, and {@code shared}
+ * measures a large shared map. All other arguments are passed to JMH.
  */
 public final class Main {
     private Main() {}
@@ -24,6 +25,8 @@ public final class Main {
             ReadKinds.main(Arrays.copyOfRange(arguments, 1, arguments.length));
         } else if (arguments.length > 0 && arguments[0].equals("snapshots")) {
             SnapshotBenchmark.main(Arrays.copyOfRange(arguments, 1, arguments.length));
+        } else if (arguments.length > 0 && arguments[0].equals("shared")) {
+            LargeMap.main(Arrays.copyOfRange(arguments, 1, arguments.length));
         } else {
             org.openjdk.jmh.Main.main(Arrays.copyOf(arguments, arguments.length));
         }
