@@ -208,6 +208,15 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
     }
 
     /**
+     * Returns the state machine with which this node has joined the group; empty if it has not joined it. Commands
+     * change its state on the node's thread, so read that with {@link ReplicatedLog#read}.
+     */
+    public Optional<StateMachine> stateMachine(GroupId group) {
+        return Optional.ofNullable(runtime.replica(group))
+                .map(replica -> replica.appliedState().stateMachine());
+    }
+
+    /**
      * Returns what waits in the outbox of a group's state machine; empty if the node has not joined the group, or its
      * state machine has no {@link Outbox}.
      */
@@ -258,6 +267,14 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
     }
 
     /**
+     * Returns how slow this node is, compared with the other nodes of its groups, and why. It is updated five times a
+     * second. Does not block.
+     */
+    public NodeScore score() {
+        return runtime.slowness().score();
+    }
+
+    /**
      * Returns which of the voters answer; empty if the configurations are not stored on nodes ({@link Builder#voters}).
      */
     public Optional<VoterStatus> voterStatus() {
@@ -298,7 +315,8 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
 
     /**
      * Returns the rank of each registered node as a leader of the group, computed from priorities, zones and
-     * {@linkplain #favour favoured} nodes. The highest rank should lead.
+     * {@linkplain #favour favoured} nodes. The highest rank should lead. A {@linkplain #score slow} node ranks after
+     * the others in the groups that it does not lead.
      *
      * @return a copy; empty if this node has not joined the group
      */
@@ -536,6 +554,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
 
         private HaNode start(ConfigurationStore store, Transport wire, Path directory) {
             NodeOptions checked = options();
+            SpareSupport.check(checked.spare(), store, wire);
             StorageOptions onDisk = storage;
             JournalReader reader = new JournalReader();
             NodeRuntime.LogStores logs = logStores == null

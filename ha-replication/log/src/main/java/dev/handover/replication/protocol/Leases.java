@@ -1,15 +1,12 @@
 package dev.handover.replication.protocol;
 
 import dev.handover.Configuration;
-import dev.handover.ReplicaId;
 import java.util.Collection;
-import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's leases (R16), after C. Gray and D. Cheriton, "Leases", 1989. While <em>every</em> other member of the
- * in-sync set has a valid grant, no other leader can have committed anything.
+ * A leader's leases (R16), after C. Gray and D. Cheriton, "Leases", 1989. While as many members of the in-sync
+ * set as a commit needs have given a valid grant, no other leader can have committed anything.
  *
  * <p>A grant is counted from the time at which the leader sent its request, on the leader's clock, less the allowance
  * for drift. The object exists as long as the replica, so that terms never repeat.
@@ -44,22 +41,17 @@ final class Leases {
         }
     }
 
-    /** Returns the current lease, or null if there is none. */
+    /**
+     * Returns the current lease, or null if there is none.
+     *
+     * @param requestedNanos time of the last request that enough members have granted; {@link Long#MIN_VALUE} if there
+     *     is none
+     */
     @Nullable
-    Lease current(Configuration configuration, Set<ReplicaId> members, Map<ReplicaId, FollowerProgress> followers) {
+    Lease current(Configuration configuration, long requestedNanos) {
         long usable = state.options.leases().usable(period(configuration));
-        if (usable == 0) {
-            return null;
-        }
-        long grantedNanos = state.now;
-        for (ReplicaId id : members) { // R16: each of them must have granted a lease
-            FollowerProgress follower = followers.get(id);
-            if (follower == null || !follower.granted) {
-                return null;
-            }
-            grantedNanos = Math.min(grantedNanos, follower.grantedNanos);
-        }
-        if (state.now >= grantedNanos + usable) {
+        long grantedNanos = Math.min(state.now, requestedNanos);
+        if (usable == 0 || grantedNanos == Long.MIN_VALUE || state.now >= grantedNanos + usable) {
             return null;
         }
         used = true;
