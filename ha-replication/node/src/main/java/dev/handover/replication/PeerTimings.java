@@ -29,10 +29,10 @@ final class PeerTimings {
         }
     }
 
-    /** Forgets a node whose connection was lost. */
-    void forget(NodeId peer) {
-        last.remove(peer);
-        lastWithSyncs.remove(peer);
+    /** Drops the reports that are no longer valid. */
+    void age(long nowNanos) {
+        last.values().removeIf(arrived -> nowNanos - arrived.nanos > VALID_NANOS);
+        lastWithSyncs.keySet().retainAll(last.keySet());
     }
 
     /** Returns the reports that have just arrived. */

@@ -87,12 +87,14 @@ final class SlownessWatch implements NodeLoop.Observer {
         node.loop().postQuietly(new Worker.RunnableTask(() -> {
             roundTrips.received(from, report.echo(), arrivedNanos);
             peers.received(from, report, arrivedNanos + skippedNanos);
+            if (report.slow() != slowNodes.contains(from)) {
+                rank(); // before the sender's transfers arrive, or the balancing of partitions would undo them
+            }
         }));
     }
 
-    /** Forgets a node whose connection was established or lost. */
+    /** Notes that a connection was established or lost. A slow node is not well because of that. */
     void connectionChanged(NodeId peer) {
-        peers.forget(peer);
         roundTrips.forget(peer);
     }
 
@@ -110,8 +112,9 @@ final class SlownessWatch implements NodeLoop.Observer {
             SyncTimes.Period syncs = node.disk().syncTimes().take();
             boolean changed = judge(syncs, pausedNanos);
             rank();
+            peers.age(now());
             transfers.age(now());
-            handOver();
+            handOver(); // the transfers begin after this turn of the event loop, and so after the report
             boolean repeats = score.slow() && now() - reportedNanos >= REPEAT_NANOS;
             if (active || syncs.count() > 0 || changed || repeats || handsOver() != reportedHandingOver) {
                 report(syncs);

@@ -76,8 +76,7 @@ class TimingsTest {
         PeerTimings peers = new PeerTimings();
         TimingReport slow = new TimingReport(true, false, false, 0, 0, 0, new RoundTrips().echo(A, 0));
         peers.received(A, slow, 0);
-        peers.received(B, slow, 0);
-        peers.forget(B);
+        peers.age(9_000 * MILLI);
         assertThat(peers.saying(TimingReport::slow, 9_000 * MILLI)).containsExactly(A);
         assertThat(peers.saying(TimingReport::slow, 11_000 * MILLI)).isEmpty();
     }

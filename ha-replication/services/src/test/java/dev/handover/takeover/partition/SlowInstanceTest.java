@@ -4,10 +4,13 @@ import static dev.handover.takeover.partition.TestInstances.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.NodeId;
+import dev.handover.event.HaEvent;
 import dev.handover.replication.HaNode;
 import dev.handover.takeover.partition.TestInstances.One;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,6 +26,12 @@ class SlowInstanceTest {
             instances.awaitLoad(Map.of("a", 4, "b", 4, "c", 4));
             instances.awaitSettled();
             HaNode slow = a.node();
+            List<HaEvent> received = new CopyOnWriteArrayList<>();
+            slow.events().subscribe(event -> {
+                if (event instanceof HaEvent.TakeOver && slow.score().slow()) {
+                    received.add(event);
+                }
+            });
             slow.groups().forEach(group -> instances.nodes.slowSyncs(group, NodeId.of("a"), Duration.ofMillis(60)));
 
             instances.await("b and c share the partitions", () -> {
@@ -33,6 +42,7 @@ class SlowInstanceTest {
             instances.awaitSettled();
             assertThat(instances.load()).isEqualTo(Map.of("b", 6, "c", 6));
             assertThat(slow.score().slow()).isTrue();
+            assertThat(received).as("it gets nothing back").isEmpty();
             assertThat(b.node().leaderRanks(slow.groups().first()).get(slow.id()))
                     .isNegative();
         }
