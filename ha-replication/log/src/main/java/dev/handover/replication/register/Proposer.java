@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Proposer {
     private static final long MILLI = 1_000_000;
-    /** An attempt without a majority is repeated after this time, and after twice as long each further time. */
+    /** A request that no majority has answered is sent again after this time, and after twice as long each further time. */
     private static final long ATTEMPT_NANOS = 50 * MILLI;
 
     private static final long LONGEST_ATTEMPT_NANOS = 800 * MILLI;
@@ -250,7 +250,7 @@ public final class Proposer {
             if (now - operation.deadline >= 0) {
                 end(operation, unknown(operation, noAnswer(operation.name)), now);
             } else if (now - operation.dueNanos >= 0 && active.get(operation.request) == operation) {
-                begin(operation, now);
+                repeat(operation, now);
             }
         }
         for (Listing listing : List.copyOf(listings.values())) {
@@ -281,26 +281,50 @@ public final class Proposer {
     private void begin(Operation<?> operation, long now) {
         active.remove(operation.request);
         VoterList present = list;
-        long patience = Math.min(ATTEMPT_NANOS << Math.min(operation.attempts, 10), LONGEST_ATTEMPT_NANOS);
-        operation.dueNanos = now + patience;
         boolean light = operation.reads && operation.attempts == 0;
-        operation.attempts++;
+        await(operation, now);
         operation.begin(
                 present == null ? Phase.WAITING : light ? Phase.READING : Phase.ASKING,
                 ++requests,
                 present == null || light ? Ballot.NONE : new Ballot(present.number(), ++counter, process));
         active.put(operation.request, operation);
         if (present != null) {
-            for (Seat seat : present.seats()) {
-                send(
-                        seat.node(),
-                        new Ask(
-                                operation.request,
-                                present.store(),
-                                present.number(),
-                                operation.name,
-                                operation.ballot));
+            request(operation, present);
+        }
+    }
+
+    /** Sets the time at which the operation is looked at again, if no majority has answered until then. */
+    private static void await(Operation<?> operation, long now) {
+        operation.dueNanos = now + Math.min(ATTEMPT_NANOS << Math.min(operation.attempts, 10), LONGEST_ATTEMPT_NANOS);
+        operation.attempts++;
+    }
+
+    /** Sends the request of the present phase to the voters that have not agreed to it. */
+    private void request(Operation<?> operation, VoterList present) {
+        RegisterMessage request = operation.phase == Phase.WRITING
+                ? new Write(operation.request, present.store(), present.number(), operation.name, operation.next)
+                : new Ask(operation.request, present.store(), present.number(), operation.name, operation.ballot);
+        for (Seat seat : present.seats()) {
+            if (!operation.agreed.contains(seat.node())) {
+                send(seat.node(), request);
             }
+        }
+    }
+
+    /**
+     * V1: an attempt that only lacks answers continues. A new one would discard the answers that wait for a slow sync,
+     * and would need another sync itself.
+     */
+    private void repeat(Operation<?> operation, long now) {
+        VoterList present = list;
+        if (present == null
+                || operation.phase == Phase.WAITING
+                || !operation.refused.isEmpty()
+                || operation.agreed.size() >= present.majority()) { // a read whose answers differ
+            begin(operation, now);
+        } else {
+            await(operation, now);
+            request(operation, present);
         }
     }
 
@@ -311,6 +335,9 @@ public final class Proposer {
     private <T> void answered(Operation<T> operation, VoterList present, NodeId from, Answer answer, long now) {
         if (answer instanceof No no) {
             counter = Math.max(counter, no.counter());
+            if (operation.agreed.contains(from)) {
+                return; // the answer to a request that was sent again
+            }
             operation.refused.add(from);
             if (isHopeless(operation)) {
                 pause(operation, now);
@@ -380,11 +407,7 @@ public final class Proposer {
         active.remove(operation.request);
         operation.begin(Phase.WRITING, ++requests, operation.ballot);
         active.put(operation.request, operation);
-        for (Seat seat : present.seats()) {
-            send(
-                    seat.node(),
-                    new Write(operation.request, present.store(), present.number(), operation.name, operation.next));
-        }
+        request(operation, present);
     }
 
     private <T> void stored(Operation<T> operation, long now) {

@@ -7,8 +7,10 @@ import dev.handover.replication.register.Proposer.Stored;
 import dev.handover.replication.register.Proposer.Turn;
 import dev.handover.replication.register.Proposer.Unknown;
 import dev.handover.replication.register.RegisterMessage.Ask;
+import dev.handover.replication.register.RegisterMessage.Done;
 import dev.handover.replication.register.RegisterMessage.Has;
 import dev.handover.replication.register.RegisterMessage.Here;
+import dev.handover.replication.register.RegisterMessage.No;
 import dev.handover.replication.register.RegisterMessage.Write;
 import java.util.List;
 import java.util.UUID;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Cases that simulations have found, or reach too rarely, event by event. */
 class ProposerTest {
+    private static final long MILLI = 1_000_000;
     private static final NodeId A = NodeId.of("a");
     private static final NodeId B = NodeId.of("b");
     private static final NodeId C = NodeId.of("c");
@@ -28,7 +31,7 @@ class ProposerTest {
     }
 
     private static Proposer proposer(long process) {
-        Proposer proposer = new Proposer(new UUID(process << 40, 1), 1000, bound -> 0);
+        Proposer proposer = new Proposer(new UUID(process << 40, 1), 2000 * MILLI, bound -> 0);
         List.of(A, B, C).forEach(proposer::connected);
         proposer.received(A, new Here(OTHER, 1, OTHER, "a,b,c", false, LIST, true, 0, 0), 0);
         return proposer;
@@ -74,6 +77,56 @@ class ProposerTest {
         Turn turn = proposer.turn();
         assertThat(turn.ended()).allMatch(Stored.class::isInstance);
         return !turn.ended().isEmpty();
+    }
+
+    /** Lets time pass, and returns what is sent meanwhile. */
+    private static List<VotingNode.Send> tick(Proposer proposer, long fromMillis, long toMillis) {
+        for (long millis = fromMillis; millis <= toMillis; millis++) {
+            proposer.tick(millis * MILLI);
+        }
+        return proposer.turn().sends();
+    }
+
+    @Test
+    void shouldCountAnswersThatHaveWaitedForSlowSyncs() { // V1
+        Proposer proposer = proposer(1);
+        proposer.change("r/one", RegisterChange.confirm(), 0);
+        Ask ask = question(proposer.turn());
+        assertThat(tick(proposer, 0, 900)).extracting(VotingNode.Send::message).containsOnly(ask);
+        for (NodeId voter : List.of(A, B)) {
+            proposer.received(voter, new Has(ask.id(), value(2, 0)), 900 * MILLI);
+            proposer.received(voter, new No(ask.id(), ask.ballot().counter()), 900 * MILLI); // it was asked again
+        }
+        Write write = (Write) proposer.turn().sends().get(0).message();
+        proposer.received(A, new Done(write.id()), 900 * MILLI);
+        assertThat(tick(proposer, 900, 1800)).extracting(VotingNode.Send::to).containsOnly(B, C);
+        proposer.received(B, new Done(write.id()), 1800 * MILLI);
+        assertThat(proposer.turn().ended()).singleElement().isInstanceOf(Stored.class);
+    }
+
+    @Test
+    void shouldTakeAHigherBallotIfOneVoterRefusesAndAnotherIsSilent() { // V1
+        Proposer proposer = proposer(1);
+        proposer.change("r/one", RegisterChange.confirm(), 0);
+        long id = question(proposer.turn()).id();
+        proposer.received(A, new Has(id, Register.NONE), 0);
+        proposer.received(B, new No(id, 70), 0);
+        assertThat(tick(proposer, 0, 50))
+                .extracting(send -> ((Ask) send.message()).ballot().counter())
+                .containsExactly(71L, 71L, 71L);
+    }
+
+    @Test
+    void shouldConfirmAReadIfTwoVotersDifferAndTheThirdIsSilent() { // V7
+        Proposer proposer = proposer(1);
+        proposer.read("r/one", 0);
+        long id = question(proposer.turn()).id();
+        proposer.received(A, new Has(id, value(2, 5)), 0);
+        proposer.received(B, new Has(id, value(2, 6)), 0);
+        assertThat(tick(proposer, 0, 50))
+                .extracting(send -> ((Ask) send.message()).ballot())
+                .hasSize(3)
+                .doesNotContain(Ballot.NONE);
     }
 
     @Test
