@@ -1,6 +1,7 @@
 package dev.handover.jmh;
 
 import dev.handover.jmh.cluster.ClusterBenchmark;
+import dev.handover.jmh.cluster.FaultBenchmark;
 import dev.handover.jmh.groups.ManyGroups;
 import dev.handover.jmh.groups.ReadKinds;
 import dev.handover.jmh.snapshots.SnapshotBenchmark;
@@ -18,6 +19,8 @@ public final class Main {
     public static void main(String[] arguments) throws Exception {
         if (arguments.length > 0 && ClusterBenchmark.COMMANDS.contains(arguments[0])) {
             ClusterBenchmark.main(arguments);
+        } else if (arguments.length > 0 && arguments[0].equals(FaultBenchmark.COMMAND)) {
+            FaultBenchmark.main(Arrays.copyOfRange(arguments, 1, arguments.length));
         } else if (arguments.length > 0 && arguments[0].equals("groups")) {
             ManyGroups.main(Arrays.copyOfRange(arguments, 1, arguments.length));
         } else if (arguments.length > 0 && arguments[0].equals("reads")) {
