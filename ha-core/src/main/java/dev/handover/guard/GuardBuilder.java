@@ -104,12 +104,12 @@ public final class GuardBuilder {
     }
 
     /**
-     * Limits the calls in a time, for example with {@code rateLimit(limit::tryAcquire)} and a {@code SharedLimit}, which
-     * all instances share. It is asked last, so calls that are refused for another reason do not count. Calls beyond it
-     * are refused with a {@link GuardFullException}. Default: no limit.
+     * Limits the calls in a time, for example with {@code rateLimit(limit::tryAcquire)} and a {@code SharedLimit},
+     * which all instances share. It is asked last, so calls that are refused for another reason do not count. Calls
+     * beyond it are refused with a {@link GuardFullException}. Default: no limit.
      *
-     * @param permit returns at once whether one more call is allowed. If it throws, the call is not made, and the caller
-     *     gets the exception
+     * @param permit returns at once whether one more call is allowed. If it throws, the call is not made, and the
+     *     caller gets the exception
      */
     public GuardBuilder rateLimit(BooleanSupplier permit) {
         rateLimit = Objects.requireNonNull(permit, "permit");

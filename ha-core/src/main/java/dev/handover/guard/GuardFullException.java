@@ -3,8 +3,8 @@ package dev.handover.guard;
 import java.time.Duration;
 
 /**
- * Thrown when a guard's bulkhead has no free permit, its rate limit allows no call at the moment, or the executor accepts
- * no further call. The call was not made.
+ * Thrown when a guard's bulkhead has no free permit, its rate limit allows no call at the moment, or the executor
+ * accepts no further call. The call was not made.
  */
 public final class GuardFullException extends GuardRefusedException {
     private static final long serialVersionUID = 1L;

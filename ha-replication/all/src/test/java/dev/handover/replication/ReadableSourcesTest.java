@@ -33,7 +33,6 @@ class ReadableSourcesTest {
     private static final Map<String, String> TABLES = Map.of(
             "MessageCodec.encode", "the fields of each message",
             "EventLog.accept", "the line in the log for each event",
-            "PeerEvents.received", "the receiver of each message",
             "CallsOnThis.visitInsn", "what each instruction does to the stack");
 
     @Test

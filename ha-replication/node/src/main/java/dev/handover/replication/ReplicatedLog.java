@@ -39,8 +39,8 @@ public interface ReplicatedLog extends AutoCloseable {
      *
      * @param command at most {@link HaNode.Builder#maxCommandBytes}; copied before the method returns, so the caller
      *     may reuse the array
-     * @return completes with the answer of the state machine when the command is durable on the in-sync replicas, except
-     *     for a {@linkplain HaNode.Builder#spare spare} one, and applied by the leader
+     * @return completes with the answer of the state machine when the command is durable on the in-sync replicas,
+     *     except for a {@linkplain HaNode.Builder#spare spare} one, and applied by the leader
      * @throws IllegalArgumentException if the command is too long
      */
     CompletableFuture<byte[]> submit(byte[] command);
@@ -145,8 +145,9 @@ public interface ReplicatedLog extends AutoCloseable {
     GroupStatus status();
 
     /**
-     * Returns whether the process of another node has certainly ended: its host refuses connections. This is what starts
-     * a failover at once. False if it runs, or if nothing is known, because a connection can be lost for many reasons.
+     * Returns whether the process of another node has certainly ended: its host refuses connections. This is what
+     * starts a failover at once. False if it runs, or if nothing is known, because a connection can be lost for many
+     * reasons.
      */
     default boolean hasEnded(NodeId node) {
         return false;

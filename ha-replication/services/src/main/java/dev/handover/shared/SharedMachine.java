@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class SharedMachine implements StateMachine {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile Content content = Content.EMPTY;
-    /** Belongs to the log with which this was joined last. */
-    private @Nullable SharedState state;
+    /** What the application uses on the log with which this was joined last. Guarded by this. */
+    @Nullable Object front;
 
     /** Returns the newest state of this replica. */
     Content content() {
@@ -36,20 +36,6 @@ final class SharedMachine implements StateMachine {
 
     void unlisten(Runnable listener) {
         listeners.remove(listener);
-    }
-
-    /** Returns the only shared state of this replica, so that its process has one identity. */
-    synchronized SharedState state(ReplicatedLog log) {
-        SharedState known = state;
-        if (known != null && known.log() == log) {
-            return known;
-        }
-        if (known != null) {
-            known.end();
-        }
-        SharedState next = new SharedState(log, this);
-        state = next;
-        return next;
     }
 
     private void become(Content next) {

@@ -7,9 +7,9 @@ import dev.handover.coordination.VersionedConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Completes the log of a new leader that may have been the spare member (R26). Of any two members, the one with the more
- * recent log holds everything that is committed. So the leader asks the others for a {@link Message.Promise}, and one
- * answer is enough: either this log is at least as recent, or the leader copies what it lacks from that member.
+ * Completes the log of a new leader that may have been the spare member (R26). Of any two members, the one with the
+ * more recent log holds everything that is committed. So the leader asks the others for a {@link Message.Promise}, and
+ * one answer is enough: either this log is at least as recent, or the leader copies what it lacks from that member.
  */
 final class TailRecovery {
     /** While entries are being copied, a question is repeated only after this number of heartbeats. */
@@ -74,7 +74,9 @@ final class TailRecovery {
         }
     }
 
-    /** Handles the promise of a member in this epoch. Returns whether this log now holds everything that is committed. */
+    /**
+     * Handles the promise of a member in this epoch. Returns whether this log now holds everything that is committed.
+     */
     boolean completedBy(ReplicaId member, Message.Promise promise) {
         if (!lacks(promise)) {
             return true;

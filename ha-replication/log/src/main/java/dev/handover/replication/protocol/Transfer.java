@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <li>It informs all replicas at once, after everything that it has sent before, and follows.
  * </ol>
  *
- * <p>The target may begin to lead before the old leader knows, exactly as in a failover (R9, R26). Neither the compare-and-set nor a doubt about its outcome
- * interrupts the service.
+ * <p>The target may begin to lead before the old leader knows, exactly as in a failover (R9, R26). Neither the
+ * compare-and-set nor a doubt about its outcome interrupts the service.
  *
  * <p>The object outlives the leadership: the old leader also reports when the new one serves, so that the pause is
  * measured on one clock.
@@ -219,8 +219,8 @@ final class Transfer {
 
     /**
      * R7: omits this replica if its disk makes no progress. The new leader would otherwise wait for that disk, and then
-     * remove the replica. With a spare member it does not wait, and the in-sync set must stay whole (R26): this proposal
-     * may be dropped in doubt and stored later.
+     * remove the replica. With a spare member it does not wait, and the in-sync set must stay whole (R26): this
+     * proposal may be dropped in doubt and stored later.
      */
     private List<ReplicaId> remaining(Configuration configuration) {
         List<ReplicaId> inSync = configuration.inSync();

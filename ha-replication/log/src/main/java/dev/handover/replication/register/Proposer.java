@@ -34,7 +34,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Proposer {
     private static final long MILLI = 1_000_000;
-    /** A request that no majority has answered is sent again after this time, and after twice as long each further time. */
+    /**
+     * A request that no majority has answered is sent again after this time, and after twice as long each further time.
+     */
     private static final long ATTEMPT_NANOS = 50 * MILLI;
 
     private static final long LONGEST_ATTEMPT_NANOS = 800 * MILLI;

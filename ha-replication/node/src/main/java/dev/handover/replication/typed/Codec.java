@@ -1,5 +1,7 @@
 package dev.handover.replication.typed;
 
+import java.util.function.Function;
+import java.nio.charset.StandardCharsets;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,24 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the values
  */
 public interface Codec<T extends @Nullable Object> {
+    /**
+     * Returns a codec that stores values as text in UTF-8, for example {@code Codec.text(BigDecimal::toString,
+     * BigDecimal::new)} or {@code Codec.text(String::valueOf, Long::valueOf)}.
+     */
+    static <T> Codec<T> text(Function<? super T, String> print, Function<String, T> parse) {
+        return new Codec<>() {
+            @Override
+            public byte[] encode(T value) {
+                return print.apply(value).getBytes(StandardCharsets.UTF_8);
+            }
+
+            @Override
+            public T decode(byte[] bytes) {
+                return parse.apply(new String(bytes, StandardCharsets.UTF_8));
+            }
+        };
+    }
+
     /**
      * Returns the bytes of a value.
      *
