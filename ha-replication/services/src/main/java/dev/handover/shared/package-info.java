@@ -7,7 +7,7 @@
  * snapshots and listeners never delay commands. `Trie` is the map in it. `Calls` sends requests and waits for answers.
  * `LockDesk` knows who waits for locks here, and frees those of processes that are gone (`EndedProcesses`).
  * `ChangeWatch` calls listeners. `Expiry` removes entries that are due.
- * `LimitBucket` gives the permits of a rate limit, and `LimitDesk` reports them.
+ * `LimitBucket` gives the permits of a rate limit, `LimitDesk` reports them, and `LimitCosts` charges them.
  */
 @NullMarked
 package dev.handover.shared;

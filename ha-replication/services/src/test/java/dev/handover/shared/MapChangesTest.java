@@ -46,6 +46,19 @@ class MapChangesTest {
     }
 
     @Test
+    void shouldKeepNumbersAsTextAndPrintEntriesByKey() {
+        SharedMap<String, Long> stock = shared.map("stock", Codec.text(String::valueOf, Long::valueOf));
+        for (String article : List.of("tea", "rice", "coffee", "milk", "salt")) {
+            stock.put(article, 7L);
+        }
+
+        stock.compute("tea", left -> left - 1);
+
+        assertThat(shared.map("stock").get("tea")).isEqualTo("6");
+        assertThat(stock.view()).hasToString("{coffee=7, milk=7, rice=7, salt=7, tea=6}");
+    }
+
+    @Test
     void shouldStoreAValueThatTheFunctionHasModified() {
         SharedMap<String, List<String>> carts = shared.map("carts", new Codec<>() {
             @Override
