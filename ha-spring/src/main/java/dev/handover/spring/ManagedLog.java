@@ -276,6 +276,12 @@ final class ManagedLog implements ReplicatedLog {
     }
 
     @Override
+    public CompletableFuture<GroupStatus> awaitReady(Duration timeout) {
+        ReplicatedLog log = joined();
+        return log != null ? log.awaitReady(timeout) : later(timeout, it -> it.awaitReady(timeout));
+    }
+
+    @Override
     public CompletableFuture<GroupStatus> awaitLeader(Duration timeout) {
         ReplicatedLog log = joined();
         return log != null ? log.awaitLeader(timeout) : later(timeout, it -> it.awaitLeader(timeout));

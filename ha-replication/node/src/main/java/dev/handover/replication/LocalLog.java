@@ -323,16 +323,21 @@ final class LocalLog implements ReplicatedLog {
 
     @Override
     public CompletableFuture<GroupStatus> awaitInSync(Duration timeout) {
-        return await(true, timeout);
+        return await(true, true, timeout);
+    }
+
+    @Override
+    public CompletableFuture<GroupStatus> awaitReady(Duration timeout) {
+        return await(!replica.node().options().protocol().learner(), true, timeout);
     }
 
     @Override
     public CompletableFuture<GroupStatus> awaitLeader(Duration timeout) {
-        return await(false, timeout);
+        return await(false, false, timeout);
     }
 
-    private CompletableFuture<GroupStatus> await(boolean inSync, Duration timeout) {
-        StatusBoard.Waiter waiter = new StatusBoard.Waiter(replica.board(), inSync, timeout);
+    private CompletableFuture<GroupStatus> await(boolean inSync, boolean applied, Duration timeout) {
+        StatusBoard.Waiter waiter = new StatusBoard.Waiter(replica.board(), inSync, applied, timeout);
         if (!node.loop().post(waiter)) {
             waiter.future.completeExceptionally(closed());
         }

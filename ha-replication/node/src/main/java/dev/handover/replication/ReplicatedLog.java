@@ -184,6 +184,14 @@ public interface ReplicatedLog extends AutoCloseable {
      */
     CompletableFuture<GroupStatus> awaitInSync(Duration timeout);
 
+    /**
+     * Does the same as {@link #awaitInSync}, except on a {@linkplain HaNode.Builder#learner learner}, which is never in
+     * sync: there it completes when the replica has applied what is committed.
+     */
+    default CompletableFuture<GroupStatus> awaitReady(Duration timeout) {
+        return awaitInSync(timeout);
+    }
+
     /** Completes when a leader is known and serves. */
     CompletableFuture<GroupStatus> awaitLeader(Duration timeout);
 

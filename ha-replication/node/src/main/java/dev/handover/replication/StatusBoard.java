@@ -26,12 +26,16 @@ final class StatusBoard {
         final CompletableFuture<GroupStatus> future;
         private final StatusBoard board;
         private final boolean inSync;
+        /** Whether it needs the state of an in-sync replica, which a learner can have, too. */
+        private final boolean applied;
+
         private final Duration timeout;
         private final long deadlineNanos;
         private @Nullable ReadRequest<Boolean> question;
 
-        Waiter(StatusBoard board, boolean inSync, Duration timeout) {
+        Waiter(StatusBoard board, boolean inSync, boolean applied, Duration timeout) {
             this.board = board;
+            this.applied = applied;
             this.inSync = inSync;
             this.timeout = timeout;
             this.deadlineNanos = System.nanoTime() + NodeOptions.nanosOfWait(timeout);
@@ -212,7 +216,7 @@ final class StatusBoard {
                                         + waiter.timeout));
                 i.remove();
             } else if (stands(waiter) && (question == null || question.future.isDone())) {
-                waiter.question = asker.ask(waiter.inSync, waiter.deadlineNanos);
+                waiter.question = asker.ask(waiter.applied, waiter.deadlineNanos);
             }
         }
     }

@@ -4,6 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
+import dev.handover.replication.storage.StorageOptions;
+import dev.handover.replication.InMemoryConfigurationStore;
+import dev.handover.replication.InMemoryNetwork;
+import dev.handover.replication.Consistency;
+import dev.handover.replication.HaNode;
+import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.replication.Command;
 import dev.handover.replication.StateMachine;
@@ -27,6 +35,9 @@ class MapChangesTest {
     private final InMemoryCluster<StateMachine> cluster = InMemoryCluster.start(1, SharedState::stateMachine);
     private final SharedState shared = SharedState.of(cluster.log("node-1"), cluster.stateMachine("node-1"));
 
+    @TempDir
+    Path directory;
+
     /** Equal by its id, as entities often are. */
     private record Customer(String id, String town) {
         @Override
@@ -43,6 +54,31 @@ class MapChangesTest {
     @AfterEach
     void stop() {
         cluster.close();
+    }
+
+    @Test
+    void shouldServeALearner() throws Exception {
+        try (InMemoryConfigurationStore store = new InMemoryConfigurationStore();
+                InMemoryNetwork network = new InMemoryNetwork();
+                HaNode member = node("member", store, network).start();
+                HaNode learner = node("learner", store, network).learner(true).start()) {
+            SharedMap<String, String> prices = SharedState.join(member).map("prices");
+            prices.put("tea", "3.20");
+
+            SharedMap<String, String> copy = SharedState.join(learner).map("prices");
+
+            assertThat(copy.view(Consistency.LOCAL)).containsEntry("tea", "3.20");
+            copy.put("milk", "1.10");
+            assertThat(prices.get("milk")).isEqualTo("1.10");
+        }
+    }
+
+    private HaNode.Builder node(String name, InMemoryConfigurationStore store, InMemoryNetwork network) {
+        return HaNode.builder(NodeId.of(name))
+                .configurationStore(store.connect())
+                .transport(network.transport())
+                .storage(StorageOptions.defaults().withSegmentBytes(1 << 20).withReserveBytes(0))
+                .dataDirectory(directory.resolve(name));
     }
 
     @Test
