@@ -107,13 +107,18 @@ class SpareUpgradeTest {
     }
 
     private Configuration configuration() throws Exception {
-        return store.read(GROUP).get(LIMIT.toSeconds(), TimeUnit.SECONDS).orElseThrow().configuration();
+        return store.read(GROUP)
+                .get(LIMIT.toSeconds(), TimeUnit.SECONDS)
+                .orElseThrow()
+                .configuration();
     }
 
     private void await(Predicate<Configuration> condition) throws Exception {
         long deadline = System.nanoTime() + LIMIT.toNanos();
         while (!condition.test(configuration())) {
-            assertThat(System.nanoTime() - deadline).as("still %s", configuration()).isNegative();
+            assertThat(System.nanoTime() - deadline)
+                    .as("still %s", configuration())
+                    .isNegative();
             Thread.sleep(5);
         }
     }
