@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** What the groups of one node share: threads, transport and configuration store. Any thread. */
-final class NodeRuntime implements NodeContext {
+final class NodeRuntime implements SlownessWatch.Host {
     /** Opens the log of a group. */
     @FunctionalInterface
     interface LogStores {
@@ -204,7 +204,8 @@ final class NodeRuntime implements NodeContext {
         return any;
     }
 
-    NodeId self() {
+    @Override
+    public NodeId self() {
         return self;
     }
 
@@ -213,7 +214,8 @@ final class NodeRuntime implements NodeContext {
         return options;
     }
 
-    Transport transport() {
+    @Override
+    public Transport transport() {
         return transport;
     }
 
@@ -320,6 +322,16 @@ final class NodeRuntime implements NodeContext {
     /** Returns what compares the speed of this node with that of the others. */
     SlownessWatch slowness() {
         return slowness;
+    }
+
+    @Override
+    public List<NodeId> partners() {
+        return connected().stream().filter(peers::sharesGroupWith).toList();
+    }
+
+    @Override
+    public boolean allowsAutomaticTransfers() {
+        return peers.allowsAutomaticTransfers();
     }
 
     /** Returns the planned transfers to preferred nodes. Belongs to the event loop. */

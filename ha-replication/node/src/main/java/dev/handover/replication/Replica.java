@@ -20,6 +20,7 @@ import dev.handover.replication.storage.LogStore;
 import dev.handover.replication.transport.Envelope;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,7 @@ final class Replica
                 Commands.Owner,
                 ConfigurationStoreClient.Owner,
                 Stopping.Owner,
+                SlownessWatch.Group,
                 ReplicaShutdown.Owner {
     private static final Logger LOG = Loggers.of(Replica.class);
 
@@ -371,7 +373,8 @@ final class Replica
         return requests.reads();
     }
 
-    Transfers leadershipTransfers() {
+    @Override
+    public Transfers leadershipTransfers() {
         return leadershipTransfers;
     }
 
@@ -650,9 +653,19 @@ final class Replica
         return core.role().leads() ? room.problem() : "";
     }
 
-    /** Returns whether the disk had enough space for the log at the last check. */
-    boolean hasRoom() {
+    @Override
+    public boolean hasRoom() {
         return room.hadRoom();
+    }
+
+    @Override
+    public Map<NodeId, Integer> loweredRanks() {
+        return node.peers().ranks(this, null);
+    }
+
+    @Override
+    public void tellRanks() {
+        node.peers().tellRanks(this);
     }
 
     // ---- the end

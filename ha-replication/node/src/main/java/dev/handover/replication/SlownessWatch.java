@@ -9,8 +9,12 @@ import dev.handover.logging.Loggers;
 import dev.handover.replication.SlownessJudge.Finding;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.transport.Envelope;
+import dev.handover.replication.transport.Transport;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +28,39 @@ import org.slf4j.event.Level;
  * whose groups all rest reports nothing unless it is slow. On the event loop, except where noted.
  */
 final class SlownessWatch implements NodeLoop.Observer {
+    /** The node that is watched. */
+    interface Host extends NodeContext {
+        NodeId self();
+
+        Transport transport();
+
+        /** Returns the connected nodes that have a group in common with this one. */
+        List<NodeId> partners();
+
+        /** Returns false while a person has stopped automatic actions. */
+        boolean allowsAutomaticTransfers();
+    }
+
+    /** A replica on that node. */
+    interface Group {
+        GroupId group();
+
+        boolean leads();
+
+        GroupStatus status();
+
+        /** Returns whether the disk had enough space for the log at the last check. */
+        boolean hasRoom();
+
+        Transfers leadershipTransfers();
+
+        /** Returns the ranks of the nodes, in which all slow nodes are lowered. */
+        Map<NodeId, Integer> loweredRanks();
+
+        /** Passes the present ranks to the core. */
+        void tellRanks();
+    }
+
     private static final Logger LOG = Loggers.of("dev.handover.replication");
 
     /** Group in the envelopes of reports. Older releases drop messages for a group that they have not joined. */
@@ -34,7 +71,7 @@ final class SlownessWatch implements NodeLoop.Observer {
     /** Time after its last transfer for which other slow nodes wait, so that they see its effect first. */
     private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private final NodeRuntime node;
+    private final Host node;
     private final PeerTimings peers = new PeerTimings();
     private final RoundTrips roundTrips = new RoundTrips();
     private final SlownessJudge judge = new SlownessJudge(peers, System.nanoTime());
@@ -53,7 +90,7 @@ final class SlownessWatch implements NodeLoop.Observer {
     private volatile NodeScore score = NodeScore.WELL;
     private volatile Set<NodeId> slowNodes = Set.of();
 
-    SlownessWatch(NodeRuntime node) {
+    SlownessWatch(Host node) {
         this.node = node;
     }
 
@@ -149,7 +186,7 @@ final class SlownessWatch implements NodeLoop.Observer {
             LOG.info("[{}] this node is no longer slow", node.self());
         } else if (!node.options().transferWhenSlow()) {
             LOG.warn("[{}] {}. It keeps its leaderships, because transferWhenSlow is off", node.self(), next.reason());
-        } else if (!node.peers().allowsAutomaticTransfers()) {
+        } else if (!node.allowsAutomaticTransfers()) {
             LOG.warn("[{}] {}. It keeps its leaderships until 'ha-admin drills allow'", node.self(), next.reason());
         } else {
             LOG.warn("[{}] {}. Faster nodes lead instead of this one where they can", node.self(), next.reason());
@@ -171,16 +208,25 @@ final class SlownessWatch implements NodeLoop.Observer {
             return;
         }
         slowNodes = Set.copyOf(slow);
-        for (NodeLoop.Member member : node.loop().replicas()) {
-            if (member instanceof Replica replica) {
-                boolean roleChanged = stepsBack() && replica.leads()
-                        ? ledWhileSlow.add(replica.group())
-                        : ledWhileSlow.remove(replica.group());
-                if (changed || roleChanged) {
-                    node.peers().tellRanks(replica);
-                }
+        for (Group replica : groups()) {
+            boolean roleChanged = stepsBack() && replica.leads()
+                    ? ledWhileSlow.add(replica.group())
+                    : ledWhileSlow.remove(replica.group());
+            if (changed || roleChanged) {
+                replica.tellRanks();
             }
         }
+    }
+
+    /** Returns the replicas that were started. */
+    private List<Group> groups() {
+        List<Group> groups = new ArrayList<>();
+        for (NodeLoop.Member member : node.loop().replicas()) {
+            if (member instanceof Group group) {
+                groups.add(group);
+            }
+        }
+        return groups;
     }
 
     private boolean handsOver() {
@@ -189,23 +235,19 @@ final class SlownessWatch implements NodeLoop.Observer {
 
     private void handOver() {
         Finding finding = judge.finding();
-        if (finding == null || !stepsBack() || !node.peers().allowsAutomaticTransfers()) {
+        if (finding == null || !stepsBack() || !node.allowsAutomaticTransfers()) {
             return;
         }
         if (!SlowTransfers.hasTurn(node.self(), handsOver(), peers.saying(TimingReport::handsOver, now()))) {
             return;
         }
         Set<NodeId> unfit = peers.saying(report -> report.slow() || report.lacksRoom(), now());
-        for (Replica replica : node.replicas()) {
+        for (Group replica : groups()) {
             if (transfers.hasPlace()
-                    && replica.standing().role() == Role.LEADER
-                    && transfers.mayMove(replica.group())) {
+                    && transfers.mayMove(replica.group())
+                    && replica.status().role() == Role.LEADER) {
                 NodeId target = transfers.target(
-                        node.self(),
-                        finding,
-                        replica.status().followers(),
-                        unfit,
-                        node.peers().ranks(replica, null));
+                        node.self(), finding, replica.status().followers(), unfit, replica.loweredRanks());
                 if (target != null) {
                     begin(replica, target, finding);
                 }
@@ -213,7 +255,7 @@ final class SlownessWatch implements NodeLoop.Observer {
         }
     }
 
-    private void begin(Replica replica, NodeId target, Finding finding) {
+    private void begin(Group replica, NodeId target, Finding finding) {
         GroupId group = replica.group();
         transfers.begun(group);
         // The events of the transfer report why it has failed.
@@ -238,22 +280,20 @@ final class SlownessWatch implements NodeLoop.Observer {
             return; // it never leads, so its speed is no measure for a leader
         }
         boolean lacksRoom = false;
-        for (Replica replica : node.replicas()) {
+        for (Group replica : groups()) {
             lacksRoom |= !replica.hasRoom();
         }
         ReplicaId from = new ReplicaId(node.self(), NO_LOG);
-        for (NodeId peer : node.connected()) {
-            if (node.peers().sharesGroupWith(peer)) {
-                TimingReport report = new TimingReport(
-                        stepsBack(),
-                        reportedHandingOver,
-                        lacksRoom,
-                        syncs.medianMicros(),
-                        syncs.loadPercent(),
-                        judge.pausedPermille(),
-                        roundTrips.echo(peer, System.nanoTime()));
-                node.transport().send(peer, new Envelope(NO_GROUP, from, new Message.Timings(report.encode())));
-            }
+        for (NodeId peer : node.partners()) {
+            TimingReport report = new TimingReport(
+                    stepsBack(),
+                    reportedHandingOver,
+                    lacksRoom,
+                    syncs.medianMicros(),
+                    syncs.loadPercent(),
+                    judge.pausedPermille(),
+                    roundTrips.echo(peer, System.nanoTime()));
+            node.transport().send(peer, new Envelope(NO_GROUP, from, new Message.Timings(report.encode())));
         }
     }
 }

@@ -103,7 +103,8 @@ class SkippedEntryTest {
         await("those in sync stop again", () -> {
             Configuration configuration = cluster.store.configuration(GROUP).orElseThrow();
             long stopped = configuration.inSync().stream()
-                    .map(replica -> cluster.running.get(replica.node().value()).log().status())
+                    .map(replica ->
+                            cluster.running.get(replica.node().value()).log().status())
                     .filter(status -> status.role() == Role.FAULTED)
                     .count();
             return stopped >= configuration.commitQuorum();

@@ -4,8 +4,6 @@ import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
@@ -24,6 +22,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** R7 and R8 on whole nodes: one replica of three is slow or stands still, because of its disk, its network or its processor, while clients write. */
 @Timeout(120)
@@ -115,7 +115,8 @@ class SlowReplicaTest {
     }
 
     private List<Running> three() throws Exception {
-        cluster.settings = builder -> builder.spare(spare).failureTimeout(FAILURE_TIMEOUT)
+        cluster.settings = builder -> builder.spare(spare)
+                .failureTimeout(FAILURE_TIMEOUT)
                 .transferWhenSlow(false) // the leader's disk is slowed on purpose
                 .commandTimeout(Duration.ofSeconds(20))
                 .sessionTimeout(Duration.ofMinutes(10));

@@ -120,7 +120,9 @@ class SpareReplicaTest {
         await("c leads", () -> c.log().status().role() == Role.LEADER);
 
         get(c.log().submit(bytes("next")));
-        assertThat(c.journal().commands).startsWith(MISSED.toArray(String[]::new)).endsWith("next");
+        assertThat(c.journal().commands)
+                .startsWith(MISSED.toArray(String[]::new))
+                .endsWith("next");
         await("b has the same", () -> b.journal().commands.equals(c.journal().commands));
     }
 
@@ -134,9 +136,16 @@ class SpareReplicaTest {
         try (ConfigurationStore store = cluster.store.connect()) { // as if c had been rolled back since
             String name = CommittedPosition.recordName(GROUP);
             CommittedPosition later = new CommittedPosition(
-                    note.lineage(), note.configurationEpoch(), note.index(), note.epoch(), note.at(), "",
+                    note.lineage(),
+                    note.configurationEpoch(),
+                    note.index(),
+                    note.epoch(),
+                    note.at(),
+                    "",
                     Map.of(c, note.index() - 1));
-            get(store.records().compareAndSet(name, get(store.records().read(name)).orElseThrow().version(), later.encode()));
+            get(store.records()
+                    .compareAndSet(
+                            name, get(store.records().read(name)).orElseThrow().version(), later.encode()));
         }
 
         assertThatThrownBy(() -> get(cluster.start("c").log().awaitInSync(LONG)))
@@ -211,8 +220,8 @@ class SpareReplicaTest {
 
     @Test
     void shouldWaitForAllWithAStoreThatDoesNotKeepTheSetting() throws Exception {
-        cluster.settings = builder ->
-                builder.configurationStore(answering(ConfigurationStore.class, cluster.store.connect(), "keepsSpare", false));
+        cluster.settings = builder -> builder.configurationStore(
+                answering(ConfigurationStore.class, cluster.store.connect(), "keepsSpare", false));
         get(cluster.startInSync("a", "b", "c").get(0).log().submit(bytes("x")));
         assertThat(configuration().spare()).isZero();
 
@@ -277,7 +286,9 @@ class SpareReplicaTest {
     private void awaitSpare(int replicas) throws InterruptedException {
         await("spare is " + replicas + " on all nodes", () -> cluster.running.values().stream()
                 .map(one -> one.log().status().configuration())
-                .allMatch(known -> known != null && known.spare() == replicas && known.inSync().size() == 3));
+                .allMatch(known -> known != null
+                        && known.spare() == replicas
+                        && known.inSync().size() == 3));
     }
 
     private Configuration configuration() {
@@ -294,14 +305,15 @@ class SpareReplicaTest {
 
     /** An implementation from before the setting existed: the real one, except for one answer. */
     private static <T> T answering(Class<T> type, T real, String name, Object answer) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, values) -> {
-            try {
-                Object result = method.getName().equals(name) ? answer : method.invoke(real, values);
-                return result == real && method.getReturnType() == type ? self : result;
-            } catch (InvocationTargetException e) {
-                throw e.getCause();
-            }
-        }));
+        return type.cast(
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, values) -> {
+                    try {
+                        Object result = method.getName().equals(name) ? answer : method.invoke(real, values);
+                        return result == real && method.getReturnType() == type ? self : result;
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                }));
     }
 
     private static <T> T get(CompletableFuture<T> future) throws Exception {

@@ -60,7 +60,8 @@ class SplitGroupTest {
         cluster.network.cutSilently(A, C);
         CompletableFuture<byte[]> written = nodes.get(1).log().submit(bytes("from the greater part"));
         assertThat(written.get(20, TimeUnit.SECONDS)).isEqualTo(bytes("1"));
-        TestCluster.await("the old leader is removed", () -> inSync(nodes.get(1)).equals(List.of(B, C)));
+        TestCluster.await(
+                "the old leader is removed", () -> inSync(nodes.get(1)).equals(List.of(B, C)));
         TestCluster.await(
                 "the old leader has learned it",
                 () -> nodes.get(0).log().status().epoch()

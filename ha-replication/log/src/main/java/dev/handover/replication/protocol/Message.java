@@ -287,7 +287,7 @@ public sealed interface Message {
      */
     record Registers(byte[] content) implements Message {}
 
-    /** Sent from node to node: how fast the sender is, so that a slow leader can notice it. Nodes define the content. */
+    /** Sent from node to node: how fast the sender is, so that a slow leader notices it. Nodes define the content. */
     record Timings(byte[] content) implements Message {}
 
     /**
