@@ -2,7 +2,6 @@ package dev.handover.shared;
 
 import dev.handover.CommandRejectedException;
 import dev.handover.replication.Command;
-import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.StateSnapshot;
 import dev.handover.shared.Content.Claim;
@@ -22,7 +21,8 @@ final class SharedMachine implements StateMachine {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile Content content = Content.EMPTY;
     /** What the application uses on the log with which this was joined last. Guarded by this. */
-    @Nullable Object front;
+    @Nullable
+    Object front;
 
     /** Returns the newest state of this replica. */
     Content content() {

@@ -4,22 +4,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import dev.handover.replication.storage.StorageOptions;
-import dev.handover.replication.InMemoryConfigurationStore;
-import dev.handover.replication.InMemoryNetwork;
-import dev.handover.replication.Consistency;
-import dev.handover.replication.HaNode;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.replication.Command;
+import dev.handover.replication.Consistency;
+import dev.handover.replication.HaNode;
+import dev.handover.replication.InMemoryConfigurationStore;
+import dev.handover.replication.InMemoryNetwork;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.StateSnapshot;
+import dev.handover.replication.storage.StorageOptions;
 import dev.handover.replication.typed.Codec;
 import dev.handover.testkit.InMemoryCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -28,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Which changes functions make, and which ones listeners get. */
 @Timeout(120)

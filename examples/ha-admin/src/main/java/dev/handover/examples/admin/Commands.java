@@ -222,7 +222,7 @@ final class Commands {
                     "force-recover",
                     "begins a new history with this stopped node's log",
                     "For when the in-sync replicas are lost for good: all, or all but one that waits for another. Says what may be lost"
- + " and asks for the group's name. It"
+                            + " and asks for the group's name. It"
                             + " refuses when the situation does not call for it. Done once more, it finishes what was begun, or"
                             + " says that it is done already.",
                     all(

@@ -288,9 +288,11 @@ public final class ReplicaProtocol {
         } catch (Fault fault) {
             end(fault.why, event instanceof Event.ApplicationFailed);
         } catch (InvariantViolation violation) {
-            end("Invariant broken: " + violation.getMessage()
-                    + ". This replica has stopped itself so that nothing wrong spreads; keep its data directory for analysis. "
-                    + RebuildAdvice.of(configuration(), state.self), false);
+            end(
+                    "Invariant broken: " + violation.getMessage()
+                            + ". This replica has stopped itself so that nothing wrong spreads; keep its data directory for analysis. "
+                            + RebuildAdvice.of(configuration(), state.self),
+                    false);
         }
         tellStatus();
         membership.tellEnded(); // after the status to which it refers

@@ -24,7 +24,8 @@ final class Dump {
     record Key(long high, long low) {}
 
     /** What has no influence on what a core does, only on what it says for people, or is scratch space: would keep states apart that behave alike. */
-    private static final Set<String> UNIMPORTANT = Set.of("ReplicaProtocol.lastStatus", "ReplicaState.reason", "GroupView.answers");
+    private static final Set<String> UNIMPORTANT =
+            Set.of("ReplicaProtocol.lastStatus", "ReplicaState.reason", "GroupView.answers");
 
     private static final Map<Class<?>, Field[]> FIELDS = new HashMap<>();
 

@@ -31,7 +31,9 @@ class SpareChangesTest {
         CoreBench bench = leader(THREE);
         commit(bench, C);
         lose(bench, C);
-        assertThat(proposals(bench)).as("B would take over alone, without index 3").isEmpty();
+        assertThat(proposals(bench))
+                .as("B would take over alone, without index 3")
+                .isEmpty();
         bench.acknowledge(B);
         assertThat(proposals(bench).get(0).inSync()).containsExactly(A, B);
     }

@@ -79,8 +79,8 @@ class SpareCommitTest {
 
     @Test
     void shouldNeedAllIfMinInSyncDoes() {
-        CoreBench bench = leader(
-                new Configuration(LINEAGE, 5, A, List.of(A, B, C), 3, 1, new UUID(9, 5), "test").withSpare(1));
+        CoreBench bench =
+                leader(new Configuration(LINEAGE, 5, A, List.of(A, B, C), 3, 1, new UUID(9, 5), "test").withSpare(1));
         commit(bench, B);
         assertThat(bench.core.commitIndex()).isEqualTo(2);
         bench.acknowledge(C);
@@ -175,7 +175,19 @@ class SpareCommitTest {
     /** Returns after how many milliseconds of 1,000 commands wait for C, which gains this share; -1 if never. */
     private static int pacedAfter(int percent) {
         ProtocolOptions narrow = new ProtocolOptions(
-                50 * MILLIS, 500 * MILLIS, 100 * MILLIS, 2000 * MILLIS, 1, 1, 200, 200, 1 << 26, 1 << 24, 1 << 23, 4096, 0);
+                50 * MILLIS,
+                500 * MILLIS,
+                100 * MILLIS,
+                2000 * MILLIS,
+                1,
+                1,
+                200,
+                200,
+                1 << 26,
+                1 << 24,
+                1 << 23,
+                4096,
+                0);
         RecoveredReplica disk = new RecoveredReplica(LINEAGE, 5, 2, 1, List.of(new EpochStart(1, 1)), 0);
         CoreBench bench = leader(member(A, THREE, disk, narrow));
         for (int round = 1; round <= 25; round++) {

@@ -170,7 +170,8 @@ class SpareLeaseTest {
             List<ReplicaId> members = configuration.inSync();
             for (int granters = 0; granters < 1 << members.size(); granters += 2) {
                 for (ReplicaId promiser : members.subList(2, members.size())) {
-                    for (List<ReplicaId> restarted : List.<List<ReplicaId>>of(List.of(), List.of(B), List.of(promiser))) {
+                    for (List<ReplicaId> restarted :
+                            List.<List<ReplicaId>>of(List.of(), List.of(B), List.of(promiser))) {
                         replace(configuration, granters, promiser, restarted, false);
                         replace(configuration, granters, promiser, restarted, true);
                     }
@@ -194,10 +195,8 @@ class SpareLeaseTest {
         restarted.forEach(group::restart);
 
         // the followers that B does not reach continue to grant
-        group.carry((from, to) -> asks.test(from, to)
-                || asks.test(to, from)
-                || grants.test(from, to)
-                || grants.test(to, from));
+        group.carry((from, to) ->
+                asks.test(from, to) || asks.test(to, from) || grants.test(from, to) || grants.test(to, from));
         CoreBench next = group.get(B);
         members.stream().filter(id -> !id.equals(B) && !id.equals(promiser)).forEach(id -> lose(next, id));
         group.settle();
@@ -209,7 +208,8 @@ class SpareLeaseTest {
         String what = members.size() + " members, granters " + granters + ", promise of " + promiser + ", restart of "
                 + restarted + (dies ? ", the promiser dies" : "");
         for (int millis = 0; millis <= PERIOD / MILLIS; millis += 20) {
-            boolean acts = next.core.role() == Role.LEADER || !group.newest().inSync().equals(members);
+            boolean acts =
+                    next.core.role() == Role.LEADER || !group.newest().inSync().equals(members);
             assertThat(acts && hasLease(group.get(A))).as(what).isFalse();
             group.tick(20);
         }

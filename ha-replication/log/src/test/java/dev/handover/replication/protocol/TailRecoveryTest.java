@@ -279,7 +279,8 @@ class TailRecoveryTest {
 
     /** Returns the more recent log, followed by the barrier of epoch 6. */
     private static List<Long> completed(long[] one, long[] other) {
-        boolean first = lastEpoch(one) != lastEpoch(other) ? lastEpoch(one) > lastEpoch(other) : one.length > other.length;
+        boolean first =
+                lastEpoch(one) != lastEpoch(other) ? lastEpoch(one) > lastEpoch(other) : one.length > other.length;
         return LongStream.concat(LongStream.of(first ? one : other), LongStream.of(6))
                 .boxed()
                 .toList();

@@ -69,6 +69,8 @@ public final class ChosenValues {
     /** Returns the newest value of a register; {@link Register#NONE} before the first. */
     public Register newest(String name) {
         TreeMap<Integer, Register> history = histories.get(name);
-        return history == null || history.isEmpty() ? Register.NONE : history.lastEntry().getValue();
+        return history == null || history.isEmpty()
+                ? Register.NONE
+                : history.lastEntry().getValue();
     }
 }

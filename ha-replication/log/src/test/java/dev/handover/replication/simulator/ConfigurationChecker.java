@@ -69,7 +69,9 @@ final class ConfigurationChecker {
                     "R26",
                     who + ", whose leader may lack committed entries, with another in-sync set than " + base);
         }
-        if (base.commitsWithoutOne() && process.barrierIndex == 0) {
+        // R10: a leader that gives way repeats its proposal, also if another member has completed its log meanwhile
+        boolean givesWayAgain = next.equals(process.proposed) && next.reason().endsWith("lacks compacted entries");
+        if (base.commitsWithoutOne() && (process.barrierIndex == 0 || givesWayAgain)) {
             SimFailure.unless(base.isInSync(replica.id()), "R13", who + ", but is not in sync: " + base);
         } else if (!next.leader().equals(replica.id())) {
             transferring(process, base, next);

@@ -12,7 +12,8 @@ public final class SpareMutations {
                     "commits with the leader and one follower, however many members there are",
                     "GroupView.java",
                     "int spared = members.size() - quorum;",
-                    "int spared = answer == Answer.INDEX && quorum < members.size() ? members.size() - 2 :" + " members.size() - quorum;"),
+                    "int spared = answer == Answer.INDEX && quorum < members.size() ? members.size() - 2 :"
+                            + " members.size() - quorum;"),
             new Mutation(
                     "R5",
                     "r5-spare-own-disk",
@@ -33,7 +34,11 @@ public final class SpareMutations {
                     "needs one quorum of the old and the new in-sync set together",
                     "Quorum.java",
                     "if (proposal != null) { // R6",
-                    "if (proposal != null && (present.commitsWithoutOne() || proposal.commitsWithoutOne()))" + " {\n" + "Set<ReplicaId> both = new TreeSet<>(present.inSync());\n" + "both.addAll(proposal.inSync());\n" + "return group.reached(List.copyOf(both), both.size() - 1, answer);\n" + "} else if (proposal != null) {"),
+                    "if (proposal != null && (present.commitsWithoutOne() || proposal.commitsWithoutOne()))" + " {\n"
+                            + "Set<ReplicaId> both = new TreeSet<>(present.inSync());\n"
+                            + "both.addAll(proposal.inSync());\n"
+                            + "return group.reached(List.copyOf(both), both.size() - 1, answer);\n"
+                            + "} else if (proposal != null) {"),
             new Mutation(
                     "R16",
                     "r16-spare-small-read-quorum",

@@ -1,8 +1,8 @@
 package dev.handover.replication.typed;
 
-import java.util.function.Function;
-import java.nio.charset.StandardCharsets;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
