@@ -159,6 +159,7 @@ final class LogShipping {
         follower.next = Math.max(follower.match, Math.min(agreed, mismatch.prevIndex() - 1)) + 1;
         if (feed.instead(follower)) {
             follower.probing = false; // asking again would bring the same answer
+            follower.forgetInFlight(); // it was refused, and would keep later entries from being sent
         } else {
             probe(follower);
         }

@@ -145,6 +145,25 @@ class SnapshotProtocolTest {
     }
 
     @Test
+    void shouldSendEntriesAfterASnapshotHoweverMuchWasRefusedBefore() {
+        CoreBench bench = compactedLeader();
+        bench.connect(B);
+        bench.receive(B, new Message.Join(1, bench.core.lineage(), 8, 1, FeatureLevels.NEWEST));
+        bench.receive(B, new Message.Ack(1, 0, 0));
+        for (int i = 0; i < 9; i++) { // more than may be in transit
+            bench.propose("x".repeat(1 << 20));
+        }
+        bench.receive(B, new Message.Mismatch(1, 8, 2, 1, 0));
+        assertThat(bench.last(Effect.SendSnapshot.class)).isEqualTo(new Effect.SendSnapshot(B, 7));
+        bench.forget();
+
+        bench.receive(B, new Message.Ack(1, 7, 0));
+
+        assertThat(bench.sent(Message.Append.class).stream().map(Message.Append::prevIndex))
+                .startsWith(7L);
+    }
+
+    @Test
     void shouldSendASnapshotOnceToAFollowerThatNeedsWhatIsGone() {
         CoreBench bench = compactedLeader();
         joins(bench, 2);

@@ -183,4 +183,9 @@ final class SimRegister extends SimStore {
         Arrays.fill(slowUntil, 0);
         sim.replicas.forEach(this::started);
     }
+
+    @Override
+    public String toString() {
+        return "the store's double"; // in messages of failures, which a replay must repeat exactly
+    }
 }
