@@ -43,7 +43,7 @@ final class GroupOutbox {
         }
     }
 
-    /** Called when the state machine has applied a command. The messages that it has added are compared like answers. */
+    /** Called when the state machine has applied a command. Its new messages are compared like answers. */
     void keep(AnswerComparison comparison) {
         if (outbox == null) {
             return;

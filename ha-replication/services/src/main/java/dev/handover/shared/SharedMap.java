@@ -102,9 +102,9 @@ public final class SharedMap<K, V> {
     }
 
     /**
-     * Sets the value, and removes it when the time has passed. It never lives shorter, and a little longer if the leader
-     * is replaced or busy then. {@link #replace} and {@link #compute} do not change the time, and {@link #put(Object,
-     * Object)} ends it.
+     * Sets the value, and removes it when the time has passed. It never lives shorter, and a little longer if the
+     * leader is replaced or busy then. {@link #replace} and {@link #compute} do not change the time, and {@link
+     * #put(Object, Object)} ends it.
      *
      * @param timeToLive above zero, in milliseconds, which the leader's clock measures
      */
