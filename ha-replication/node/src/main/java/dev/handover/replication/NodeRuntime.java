@@ -339,7 +339,6 @@ final class NodeRuntime implements SlownessWatch.Host {
         return preferredMoves;
     }
 
-    /** Returns the nodes to which there are connections. */
     /** Returns whether the process of that node has certainly ended. Any thread. */
     boolean hasEnded(NodeId peer) {
         return peers.hasEnded(peer);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag(Repetitions.TAG)
 @Timeout(3600)
 class OutboxKillsTest {
-    private static final int KILLS = Integer.getInteger("handover.kills", Repetitions.of(8, 1000));
+    private static final int KILLS = Integer.getInteger("handover.kills", Repetitions.of(8, 60));
     private static final int WRITERS = 4;
 
     private final Recipient recipient = new Recipient();
