@@ -72,6 +72,8 @@ import org.springframework.util.unit.DataSize;
  * @param maxPendingSize Largest total size of these commands, for each group; 64 MB by default.
  * @param maxFeatureLevel Highest feature level of this node; the newest by default. Set it on every node to keep the
  *     way back to an older release.
+ * @param transferWhenSlow Whether this node gives its leaderships to other nodes when its disk, process or network is
+ *     clearly slower than theirs. True by default.
  * @param recordFailovers Whether this node records the failovers of its groups, as proof of what the application
  *     survives. True by default.
  * @param continuity Targets for failovers, and the key that signs their records.
@@ -114,6 +116,7 @@ record HandoverProperties(
         @Nullable Integer maxPendingCommands,
         @Nullable DataSize maxPendingSize,
         @Nullable Integer maxFeatureLevel,
+        @Nullable Boolean transferWhenSlow,
         @Nullable Boolean recordFailovers,
         @DefaultValue Continuity continuity,
         @DefaultValue Drills drills,

@@ -22,6 +22,7 @@ final class NodeSettings {
         map.from(properties::learner).to(builder::learner);
         map.from(properties::readLeases).to(builder::readLeases);
         map.from(properties::maxFeatureLevel).to(builder::maxFeatureLevel);
+        map.from(properties::transferWhenSlow).to(builder::transferWhenSlow);
         map.from(properties::recordFailovers).to(builder::recordFailovers);
         builder.continuityTargets(properties.continuity().targets());
         builder.drills(PropertyNames.checked(

@@ -3,6 +3,7 @@ package dev.handover.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.NodeId;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.DrillOptions;
 import dev.handover.continuity.DrillWindow;
@@ -72,6 +73,7 @@ class HandoverPropertiesTest {
                 "handover.max-pending-commands=100",
                 "handover.max-pending-size=1MB",
                 "handover.max-feature-level=1",
+                "handover.transfer-when-slow=false",
                 "handover.record-failovers=false",
                 "handover.continuity.max-proof-age=30d",
                 "handover.continuity.target.killed=2s",
@@ -108,6 +110,9 @@ class HandoverPropertiesTest {
                             Duration.ofSeconds(3),
                             Duration.ofMinutes(2)));
             assertThat(bound.handOverTimeout()).hasSeconds(7);
+            HaNode.Builder builder = HaNode.builder(NodeId.of("a"));
+            NodeSettings.apply(bound, builder);
+            assertThat(builder).hasFieldOrPropertyWithValue("transferWhenSlow", false);
             assertThat(context.getBean(HaNode.class).address()).hasToString("orders-1.example.com/<unresolved>:7199");
             assertThat(Continuity.of(context.getBean(HaNode.class)).targets())
                     .isEqualTo(Targets.NONE
