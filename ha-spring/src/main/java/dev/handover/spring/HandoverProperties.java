@@ -44,6 +44,8 @@ import org.springframework.util.unit.DataSize;
  *     hosts that vanish, because the end of a process is noticed immediately. Too small: garbage collections cause
  *     failovers; too big: a vanished host interrupts writes for that long.
  * @param minInSync Least number of in-sync replicas of a new group; with fewer, writes are refused. 1 by default.
+ * @param spare Number of in-sync replicas that a write does not wait for, in groups of three and more: 0 or 1. By
+ *     default 1, and 0 for groups that an earlier preview has created.
  * @param enabled Whether Handover is configured.
  * @param allowUnprotectedMethods Whether methods with @LeaderOnly and @Fenced run on every instance, and unfenced,
  *     where there is no group, election or fence, and those with @Guarded without a guard where Handover is switched
@@ -99,6 +101,7 @@ record HandoverProperties(
         @Nullable Duration commandTimeout,
         @Nullable Duration failureTimeout,
         @Nullable Integer minInSync,
+        @Nullable Integer spare,
         @DefaultValue("true") boolean enabled,
         @DefaultValue("false") boolean allowUnprotectedMethods,
         @DefaultValue("ready") Join join,

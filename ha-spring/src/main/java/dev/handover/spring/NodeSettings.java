@@ -19,6 +19,7 @@ final class NodeSettings {
         map.from(properties::failureTimeout).to(builder::failureTimeout);
         map.from(properties::heartbeat).to(builder::heartbeat);
         map.from(properties::minInSync).to(builder::minInSync);
+        map.from(properties::spare).to(builder::spare);
         map.from(properties::learner).to(builder::learner);
         map.from(properties::readLeases).to(builder::readLeases);
         map.from(properties::maxFeatureLevel).to(builder::maxFeatureLevel);

@@ -21,6 +21,7 @@ final class PropertyNames {
             Map.entry("failureTimeout", "handover.failure-timeout"),
             Map.entry("heartbeat", "handover.heartbeat"),
             Map.entry("minInSync", "handover.min-in-sync"),
+            Map.entry("spare", "handover.spare"),
             Map.entry("a lease of", "handover.read-leases"),
             Map.entry("featureLevel", "handover.max-feature-level"),
             Map.entry("maxCommandBytes", "handover.max-command-size"),

@@ -74,6 +74,7 @@ class HandoverPropertiesTest {
                 "handover.max-pending-size=1MB",
                 "handover.max-feature-level=1",
                 "handover.transfer-when-slow=false",
+                "handover.spare=0",
                 "handover.record-failovers=false",
                 "handover.continuity.max-proof-age=30d",
                 "handover.continuity.target.killed=2s",
@@ -112,7 +113,7 @@ class HandoverPropertiesTest {
             assertThat(bound.handOverTimeout()).hasSeconds(7);
             HaNode.Builder builder = HaNode.builder(NodeId.of("a"));
             NodeSettings.apply(bound, builder);
-            assertThat(builder).hasFieldOrPropertyWithValue("transferWhenSlow", false);
+            assertThat(builder).hasFieldOrPropertyWithValue("transferWhenSlow", false).hasFieldOrPropertyWithValue("spare", 0);
             assertThat(context.getBean(HaNode.class).address()).hasToString("orders-1.example.com/<unresolved>:7199");
             assertThat(Continuity.of(context.getBean(HaNode.class)).targets())
                     .isEqualTo(Targets.NONE
@@ -189,6 +190,7 @@ class HandoverPropertiesTest {
         handover.storage.reserve           | -1B            | reserveBytes -1 is below 0
         handover.transport.max-frame-size  | 1B             | maxFrameBytes 1 is not in
         handover.transport.max-frame-size  | 1GB            | max
+        handover.spare                     | 2              | spare 2 is neither 0
         handover.min-in-sync               | 0              | 0 is below 1
         handover.transport.host            | 0.0.0.0        | stands for all interfaces
         handover.transport.host            | ""             | is empty
