@@ -30,6 +30,8 @@ package dev.handover.netty;
  *             RESTING with the epoch READINESS + 1, 2 or 3 means ready, applying or stopping | appliedIndex i64
  *             RESTING with the epoch READINESS + 4 means that the sender wants a spare replica | epoch i64
  *             (an older release takes it for an answer of another epoch, and ignores it)
+ *             SNAPSHOT_CHUNK with the id "timings" (filled with zeros) and offset 0 has a node's timings as its data
+ *             (an older release drops it, because it has not joined the group that it names)
  *             REGISTERS has its content behind a four-byte length
  *             ADMIN_REQUEST and ADMIN_REPLY have their text behind a four-byte length
  * </pre>

@@ -44,6 +44,8 @@ import org.springframework.util.unit.DataSize;
  *     hosts that vanish, because the end of a process is noticed immediately. Too small: garbage collections cause
  *     failovers; too big: a vanished host interrupts writes for that long.
  * @param minInSync Least number of in-sync replicas of a new group; with fewer, writes are refused. 1 by default.
+ * @param spare Number of in-sync replicas that a write does not wait for, in groups of three and more: 0 or 1. By
+ *     default 1, and 0 for groups that an earlier preview has created.
  * @param enabled Whether Handover is configured.
  * @param allowUnprotectedMethods Whether methods with @LeaderOnly and @Fenced run on every instance, and unfenced,
  *     where there is no group, election or fence, and those with @Guarded without a guard where Handover is switched
@@ -72,6 +74,8 @@ import org.springframework.util.unit.DataSize;
  * @param maxPendingSize Largest total size of these commands, for each group; 64 MB by default.
  * @param maxFeatureLevel Highest feature level of this node; the newest by default. Set it on every node to keep the
  *     way back to an older release.
+ * @param transferWhenSlow Whether this node gives its leaderships to other nodes when its disk, process or network is
+ *     clearly slower than theirs. True by default.
  * @param recordFailovers Whether this node records the failovers of its groups, as proof of what the application
  *     survives. True by default.
  * @param continuity Targets for failovers, and the key that signs their records.
@@ -97,6 +101,7 @@ record HandoverProperties(
         @Nullable Duration commandTimeout,
         @Nullable Duration failureTimeout,
         @Nullable Integer minInSync,
+        @Nullable Integer spare,
         @DefaultValue("true") boolean enabled,
         @DefaultValue("false") boolean allowUnprotectedMethods,
         @DefaultValue("ready") Join join,
@@ -114,6 +119,7 @@ record HandoverProperties(
         @Nullable Integer maxPendingCommands,
         @Nullable DataSize maxPendingSize,
         @Nullable Integer maxFeatureLevel,
+        @Nullable Boolean transferWhenSlow,
         @Nullable Boolean recordFailovers,
         @DefaultValue Continuity continuity,
         @DefaultValue Drills drills,

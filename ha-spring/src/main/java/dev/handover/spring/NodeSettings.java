@@ -19,9 +19,11 @@ final class NodeSettings {
         map.from(properties::failureTimeout).to(builder::failureTimeout);
         map.from(properties::heartbeat).to(builder::heartbeat);
         map.from(properties::minInSync).to(builder::minInSync);
+        map.from(properties::spare).to(builder::spare);
         map.from(properties::learner).to(builder::learner);
         map.from(properties::readLeases).to(builder::readLeases);
         map.from(properties::maxFeatureLevel).to(builder::maxFeatureLevel);
+        map.from(properties::transferWhenSlow).to(builder::transferWhenSlow);
         map.from(properties::recordFailovers).to(builder::recordFailovers);
         builder.continuityTargets(properties.continuity().targets());
         builder.drills(PropertyNames.checked(

@@ -3,6 +3,7 @@ package dev.handover.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.NodeId;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.DrillOptions;
 import dev.handover.continuity.DrillWindow;
@@ -11,6 +12,7 @@ import dev.handover.continuity.Targets;
 import dev.handover.election.LeaderElection;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.shared.SharedState;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -18,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +73,8 @@ class HandoverPropertiesTest {
                 "handover.max-pending-commands=100",
                 "handover.max-pending-size=1MB",
                 "handover.max-feature-level=1",
+                "handover.transfer-when-slow=false",
+                "handover.spare=0",
                 "handover.record-failovers=false",
                 "handover.continuity.max-proof-age=30d",
                 "handover.continuity.target.killed=2s",
@@ -106,6 +111,9 @@ class HandoverPropertiesTest {
                             Duration.ofSeconds(3),
                             Duration.ofMinutes(2)));
             assertThat(bound.handOverTimeout()).hasSeconds(7);
+            HaNode.Builder builder = HaNode.builder(NodeId.of("a"));
+            NodeSettings.apply(bound, builder);
+            assertThat(builder).hasFieldOrPropertyWithValue("transferWhenSlow", false).hasFieldOrPropertyWithValue("spare", 0);
             assertThat(context.getBean(HaNode.class).address()).hasToString("orders-1.example.com/<unresolved>:7199");
             assertThat(Continuity.of(context.getBean(HaNode.class)).targets())
                     .isEqualTo(Targets.NONE
@@ -182,6 +190,7 @@ class HandoverPropertiesTest {
         handover.storage.reserve           | -1B            | reserveBytes -1 is below 0
         handover.transport.max-frame-size  | 1B             | maxFrameBytes 1 is not in
         handover.transport.max-frame-size  | 1GB            | max
+        handover.spare                     | 2              | spare 2 is neither 0
         handover.min-in-sync               | 0              | 0 is below 1
         handover.transport.host            | 0.0.0.0        | stands for all interfaces
         handover.transport.host            | ""             | is empty
@@ -321,6 +330,8 @@ class HandoverPropertiesTest {
 
     record WantsElection(LeaderElection election) {}
 
+    record WantsSharedState(SharedState shared) {}
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -331,15 +342,20 @@ class HandoverPropertiesTest {
         log      | handover.enabled=false            | wants a ReplicatedLog, and handover.enabled is false               | Leave handover.enabled out
         log      | handover.zookeeper.connect-string | wants a ReplicatedLog, and there is none for it: each bean of type | @HandoverGroup
         election | handover.zookeeper.connect-string | wants a LeaderElection, and handover.election.path is not set      | /jobs/billing
+        shared   | a=b                               | wants a SharedState, and Handover is not configured: neither       | handover.voters=self
+        shared   | handover.enabled=false            | wants a SharedState, and handover.enabled is false                 | Leave handover.enabled out
         """)
     void shouldSayWhatIsNotSetWhenABeanOfTheStarterIsWanted(
             String wanted, String property, String problem, String remedy) {
         ConfigurableApplicationContext[] failed = new ConfigurableApplicationContext[1];
         new ApplicationContextRunner()
                 .withInitializer(context -> failed[0] = context)
-                .withConfiguration(AutoConfigurations.of(HandoverAutoConfiguration.class))
+                .withConfiguration(AutoConfigurations.of(
+                        HandoverAutoConfiguration.class, HandoverSharedStateAutoConfiguration.class))
                 .withPropertyValues(property.contains("=") ? property : property + "=127.0.0.1:1")
-                .withUserConfiguration(wanted.equals("log") ? WantsLog.class : WantsElection.class)
+                .withUserConfiguration(
+                        Map.of("log", WantsLog.class, "election", WantsElection.class, "shared", WantsSharedState.class)
+                                .get(wanted))
                 .run(context -> {
                     FailureAnalysis analysis = new MissingBeanAnalyzer(
                                     failed[0].getBeanFactory(), failed[0].getEnvironment())

@@ -1,15 +1,17 @@
 package dev.handover.jmh;
 
 import dev.handover.jmh.cluster.ClusterBenchmark;
+import dev.handover.jmh.cluster.FaultBenchmark;
 import dev.handover.jmh.groups.ManyGroups;
 import dev.handover.jmh.groups.ReadKinds;
+import dev.handover.jmh.shared.LargeMap;
 import dev.handover.jmh.snapshots.SnapshotBenchmark;
 import java.util.Arrays;
 
 /**
  * Entry point of the jar. {@code cluster} compares whole clusters, {@code groups} measures many groups on three nodes,
- * {@code reads} measures every kind of read, and {@code snapshots} measures the cost of snapshots. All other arguments
- * are passed to JMH.
+ * {@code reads} measures every kind of read, {@code snapshots} measures the cost of snapshots, and {@code shared}
+ * measures a large shared map. All other arguments are passed to JMH.
  */
 public final class Main {
     private Main() {}
@@ -18,12 +20,16 @@ public final class Main {
     public static void main(String[] arguments) throws Exception {
         if (arguments.length > 0 && ClusterBenchmark.COMMANDS.contains(arguments[0])) {
             ClusterBenchmark.main(arguments);
+        } else if (arguments.length > 0 && arguments[0].equals(FaultBenchmark.COMMAND)) {
+            FaultBenchmark.main(Arrays.copyOfRange(arguments, 1, arguments.length));
         } else if (arguments.length > 0 && arguments[0].equals("groups")) {
             ManyGroups.main(Arrays.copyOfRange(arguments, 1, arguments.length));
         } else if (arguments.length > 0 && arguments[0].equals("reads")) {
             ReadKinds.main(Arrays.copyOfRange(arguments, 1, arguments.length));
         } else if (arguments.length > 0 && arguments[0].equals("snapshots")) {
             SnapshotBenchmark.main(Arrays.copyOfRange(arguments, 1, arguments.length));
+        } else if (arguments.length > 0 && arguments[0].equals("shared")) {
+            LargeMap.main(Arrays.copyOfRange(arguments, 1, arguments.length));
         } else {
             org.openjdk.jmh.Main.main(Arrays.copyOf(arguments, arguments.length));
         }

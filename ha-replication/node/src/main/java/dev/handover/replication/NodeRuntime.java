@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** What the groups of one node share: threads, transport and configuration store. Any thread. */
-final class NodeRuntime implements NodeContext {
+final class NodeRuntime implements SlownessWatch.Host {
     /** Opens the log of a group. */
     @FunctionalInterface
     interface LogStores {
@@ -74,6 +74,7 @@ final class NodeRuntime implements NodeContext {
     private final @Nullable Archiver archiver;
     private final PreferredMoves preferredMoves = new PreferredMoves();
     private final NodeDrain drains = new NodeDrain(this);
+    private final SlownessWatch slowness = new SlownessWatch(this);
     private final Map<GroupId, Replica> replicas = new ConcurrentHashMap<>();
     /** The same replicas, as an array that can be read without allocating memory. */
     private volatile Replica[] joined = {};
@@ -120,6 +121,7 @@ final class NodeRuntime implements NodeContext {
                 this::lookAtTransfers);
         threads.whenFailed(this::threadFailed);
         loop = threads.loop();
+        loop.observedBy(slowness);
         disk = threads.disk();
         applier = threads.applier();
         commitAnswers = new CommitAnswers(self, loop, this::committed);
@@ -202,7 +204,8 @@ final class NodeRuntime implements NodeContext {
         return any;
     }
 
-    NodeId self() {
+    @Override
+    public NodeId self() {
         return self;
     }
 
@@ -211,7 +214,8 @@ final class NodeRuntime implements NodeContext {
         return options;
     }
 
-    Transport transport() {
+    @Override
+    public Transport transport() {
         return transport;
     }
 
@@ -315,12 +319,26 @@ final class NodeRuntime implements NodeContext {
         return peers;
     }
 
+    /** Returns what compares the speed of this node with that of the others. */
+    SlownessWatch slowness() {
+        return slowness;
+    }
+
+    @Override
+    public List<NodeId> partners() {
+        return connected().stream().filter(peers::sharesGroupWith).toList();
+    }
+
+    @Override
+    public boolean allowsAutomaticTransfers() {
+        return peers.allowsAutomaticTransfers();
+    }
+
     /** Returns the planned transfers to preferred nodes. Belongs to the event loop. */
     PreferredMoves preferredMoves() {
         return preferredMoves;
     }
 
-    /** Returns the nodes to which there are connections. */
     /** Returns whether the process of that node has certainly ended. Any thread. */
     boolean hasEnded(NodeId peer) {
         return peers.hasEnded(peer);
@@ -385,6 +403,7 @@ final class NodeRuntime implements NodeContext {
         }
         events.subscribe(new EventLog());
         events.subscribe(drains::happened);
+        events.subscribe(slowness::happened);
         threads.start();
         transport.start(self, peers);
         peers.start();

@@ -39,8 +39,8 @@ public interface ReplicatedLog extends AutoCloseable {
      *
      * @param command at most {@link HaNode.Builder#maxCommandBytes}; copied before the method returns, so the caller
      *     may reuse the array
-     * @return completes with the answer of the state machine when the command is durable on every in-sync replica and
-     *     applied by the leader
+     * @return completes with the answer of the state machine when the command is durable on the in-sync replicas,
+     *     except for a {@linkplain HaNode.Builder#spare spare} one, and applied by the leader
      * @throws IllegalArgumentException if the command is too long
      */
     CompletableFuture<byte[]> submit(byte[] command);
@@ -145,8 +145,9 @@ public interface ReplicatedLog extends AutoCloseable {
     GroupStatus status();
 
     /**
-     * Returns whether the process of another node has certainly ended: its host refuses connections. This is what starts
-     * a failover at once. False if it runs, or if nothing is known, because a connection can be lost for many reasons.
+     * Returns whether the process of another node has certainly ended: its host refuses connections. This is what
+     * starts a failover at once. False if it runs, or if nothing is known, because a connection can be lost for many
+     * reasons.
      */
     default boolean hasEnded(NodeId node) {
         return false;
@@ -182,6 +183,14 @@ public interface ReplicatedLog extends AutoCloseable {
      * Fails if the replica stops with a fault, or after the time-out.
      */
     CompletableFuture<GroupStatus> awaitInSync(Duration timeout);
+
+    /**
+     * Does the same as {@link #awaitInSync}, except on a {@linkplain HaNode.Builder#learner learner}, which is never in
+     * sync: there it completes when the replica has applied what is committed.
+     */
+    default CompletableFuture<GroupStatus> awaitReady(Duration timeout) {
+        return awaitInSync(timeout);
+    }
 
     /** Completes when a leader is known and serves. */
     CompletableFuture<GroupStatus> awaitLeader(Duration timeout);

@@ -2,7 +2,6 @@ package dev.handover.shared;
 
 import dev.handover.CommandRejectedException;
 import dev.handover.replication.Command;
-import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.StateSnapshot;
 import dev.handover.shared.Content.Claim;
@@ -21,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class SharedMachine implements StateMachine {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile Content content = Content.EMPTY;
-    /** Belongs to the log with which this was joined last. */
-    private @Nullable SharedState state;
+    /** What the application uses on the log with which this was joined last. Guarded by this. */
+    @Nullable
+    Object front;
 
     /** Returns the newest state of this replica. */
     Content content() {
@@ -36,20 +36,6 @@ final class SharedMachine implements StateMachine {
 
     void unlisten(Runnable listener) {
         listeners.remove(listener);
-    }
-
-    /** Returns the only shared state of this replica, so that its process has one identity. */
-    synchronized SharedState state(ReplicatedLog log) {
-        SharedState known = state;
-        if (known != null && known.log() == log) {
-            return known;
-        }
-        if (known != null) {
-            known.end();
-        }
-        SharedState next = new SharedState(log, this);
-        state = next;
-        return next;
     }
 
     private void become(Content next) {
@@ -89,7 +75,7 @@ final class SharedMachine implements StateMachine {
             return Answers.number(next == now ? 0 : 1);
         }
         if (request instanceof Request.Use use) {
-            become(now.used(use));
+            become(now.used(use, command.timestampMillis()));
             return Answers.limits(content.limits(), use.limits());
         }
         return Answers.number(applyToLocks(now, request, command));
