@@ -259,9 +259,9 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "R16",
                     "r16-lease-not-all",
                     "relies on the grants of those who have given one",
-                    "Leases.java",
-                    "configuration.commitQuorum(), Answer.GRANT",
-                    "Math.min(2, configuration.commitQuorum()), Answer.GRANT"),
+                    "Quorum.java",
+                    "group.configuration.commitQuorum(), Answer.GRANT",
+                    "Math.min(2, group.configuration.commitQuorum()), Answer.GRANT"),
             new Mutation(
                     "R16",
                     "r16-lease-no-drift",
