@@ -159,8 +159,10 @@ class SnapshotProtocolTest {
 
         bench.receive(B, new Message.Ack(1, 7, 0));
 
+        Effect.Fetch fetch = bench.last(Effect.Fetch.class); // the large entries have displaced it from memory
+        bench.step(new Event.Fetched(fetch.fetchId(), List.of(entry(8, 1))));
         assertThat(bench.sent(Message.Append.class).stream().map(Message.Append::prevIndex))
-                .startsWith(7L);
+                .startsWith(7L, 8L);
     }
 
     @Test
