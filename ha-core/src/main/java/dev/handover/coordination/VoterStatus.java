@@ -46,10 +46,11 @@ public record VoterStatus(List<NodeId> voters, SortedMap<NodeId, String> missing
                 .append(reason));
         text.append(
                 !canDecide()
-                        ? ". Most voters are missing: groups continue only while all their in-sync replicas run, and"
-                                + " failovers wait"
+                        ? ". Most voters are missing: failovers wait"
                         : canLoseAnother() ? "" : ". If another voter fails, failovers wait until one is back");
-        return text.append(". Start the missing voters, or name other nodes in their place")
+        return text.append(canDecide()
+                        ? ". Start the missing voters, or name other nodes in their place"
+                        : ". Start the missing voters. If they run, compare their node ids and addresses with the voters setting")
                 .toString();
     }
 }

@@ -278,10 +278,11 @@ final class Hub {
         if (speaker.equals(self) && !greeting.addressee().equals(self) && isThisProcess(greeting.hello())) {
             return "this is node " + self + ", not " + greeting.addressee() + ": it has dialled itself, because "
                     + greeting.addressee()
-                    + " announces an address that leads to this host, such as localhost. Have that node listen on, or advertise, an address by which other hosts reach it";
+                    + " announces an address that leads to this host, such as localhost. Have that node listen on, or advertise, an address by which other hosts reach it."
+                    + " If there is no such node, correct its name in the voters setting";
         }
         if (!greeting.addressee().equals(self)) {
-            return "this is node " + self + ", not " + greeting.addressee() + ": the address is an old or a wrong one";
+            return "this is node " + self + ", not " + greeting.addressee() + ": the address is an old or a wrong one, or the name is misspelt in the voters setting";
         }
         if (speaker.equals(self)) {
             listener.duplicate(

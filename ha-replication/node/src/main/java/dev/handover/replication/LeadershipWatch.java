@@ -106,6 +106,9 @@ final class LeadershipWatch implements Registration {
                 || closed) {
             return;
         }
+        if (before instanceof Leadership.Leading && now instanceof Leadership.Unsure unsure) {
+            LOG.info("{}. Tasks of the leader are interrupted until the leadership is confirmed again", unsure.reason());
+        }
         told = now;
         try {
             listener.accept(now);

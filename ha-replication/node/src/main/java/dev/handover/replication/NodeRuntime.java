@@ -487,7 +487,7 @@ final class NodeRuntime implements SlownessWatch.Host {
             }
             if (replicas.containsKey(group)) {
                 throw new IllegalStateException("node " + self + " has joined group " + group
-                        + " already; use the log that join returned, or close it before joining again");
+                        + " already; keep and use what the first join returned. A log can be closed and joined again");
             }
             String refusal = idCheck.refusal();
             if (refusal != null) {

@@ -32,6 +32,7 @@ final class VoterWatch {
     private volatile VoterStatus status;
     private @Nullable VoterList list;
     private String reported = "";
+    private boolean differenceReported;
     private long changedNanos = System.nanoTime();
 
     VoterWatch(NodeId self, List<NodeId> setting, Consumer<Runnable> thread) {
@@ -82,6 +83,23 @@ final class VoterWatch {
                 LOG.warn("[{}] {}", self, problem);
             }
         }
+        if (!differenceReported && now - changedNanos >= PATIENCE_NANOS) {
+            String difference = difference();
+            differenceReported = !difference.isEmpty();
+            if (differenceReported) {
+                LOG.warn("[{}] {}", self, difference);
+            }
+        }
+    }
+
+    /** Returns how this node's setting differs from the list in force, with the remedy; empty if it does not. */
+    String difference() {
+        List<NodeId> voters = status.voters();
+        return voters.equals(setting)
+                ? ""
+                : "the setting of this node names the voters " + setting + ", but the voters are " + voters
+                        + ". The list changes when all new voters and most present ones have the same new setting."
+                        + " If that is not intended, correct the setting of this node";
     }
 
     private Reachability reachability() {

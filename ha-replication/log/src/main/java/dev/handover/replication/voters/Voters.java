@@ -1,5 +1,6 @@
 package dev.handover.replication.voters;
 
+import java.util.regex.Pattern;
 import dev.handover.NodeId;
 import java.net.InetSocketAddress;
 import java.util.Collections;
@@ -22,6 +23,9 @@ public record Voters(SortedMap<NodeId, InetSocketAddress> addresses) {
     public Voters {
         addresses = Collections.unmodifiableSortedMap(new TreeMap<>(addresses));
     }
+
+    /** A name, an IPv4 address, or an IPv6 address with its zone. */
+    private static final Pattern HOST = Pattern.compile("[\\p{L}\\p{N}._-]+|[\\p{XDigit}.]*:[\\p{XDigit}.]*:[\\p{XDigit}.:]*(%[\\w.-]+)?");
 
     /**
      * Reads a setting such as {@code a=host1:7101,b=host2:7101,c=host3:7101}, or {@link #SELF}.
@@ -52,6 +56,10 @@ public record Voters(SortedMap<NodeId, InetSocketAddress> addresses) {
             }
             String host = one.substring(equals + 1, colon).strip();
             String plain = host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
+            if (!HOST.matcher(plain).matches()) { // with another separator, the first node would be the only voter
+                throw new IllegalArgumentException("voters '" + text + "': '" + host + "' is no host name or address;"
+                        + " separate the voters with commas, as in a=host1:7101,b=host2:7101,c=host3:7101");
+            }
             InetSocketAddress address = InetSocketAddress.createUnresolved(plain, port(text, one.substring(colon + 1)));
             if (addresses.put(node, address) != null) {
                 throw new IllegalArgumentException("voters '" + text + "': node " + node + " is there twice");

@@ -1,5 +1,11 @@
 package dev.handover.replication.voters;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.UUID;
+import java.util.List;
+import dev.handover.replication.register.VoterList;
+import dev.handover.NodeId;
 import dev.handover.Await;
 import dev.handover.coordination.Reachability;
 import java.nio.file.Path;
@@ -12,6 +18,24 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class VoterWatchTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
+
+    @Test
+    void shouldNoticeASettingThatDiffersFromTheListInForce() {
+        List<NodeId> three = List.of(NodeId.of("a"), NodeId.of("b"), NodeId.of("c"));
+        VoterList list = new VoterList(
+                UUID.randomUUID(),
+                1,
+                three.stream().map(node -> new VoterList.Seat(node, UUID.randomUUID())).toList(),
+                List.of());
+        VoterWatch same = new VoterWatch(three.get(0), three, Runnable::run);
+        VoterWatch alone = new VoterWatch(three.get(0), three.subList(0, 1), Runnable::run);
+
+        same.look(list, System.nanoTime());
+        alone.look(list, System.nanoTime());
+
+        assertThat(same.difference()).isEmpty();
+        assertThat(alone.difference()).contains("names the voters [a], but the voters are [a, b, c]", "correct the setting");
+    }
 
     @Test
     void shouldTellThePresentReasonWhileVotersCannotDecide(@TempDir Path directory) throws Exception {
