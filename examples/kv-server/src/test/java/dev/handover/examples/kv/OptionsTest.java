@@ -139,7 +139,7 @@ class OptionsTest {
                 "--timeout|5|--timeout '5': expected a number with ms, s or m, such as 500ms",
                 "--timeout|1ms|--timeout '1ms': expected 50ms to 300000ms",
                 "--max-clients|0|--max-clients '0': expected 1 to 1000000",
-                "--spare|2|--spare '2'",
+                "--spare|2|--spare '2': expected 0 to 1",
                 "--min-in-sync|many|--min-in-sync 'many': 'many' is not a number",
                 "--tls-certificate|a.crt|--tls-key is missing",
                 "--ops-tls|yes|--ops-tls 'yes': needs --ops, and a certificate: --tls-certificate",
