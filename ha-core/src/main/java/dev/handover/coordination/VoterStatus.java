@@ -48,9 +48,10 @@ public record VoterStatus(List<NodeId> voters, SortedMap<NodeId, String> missing
                 !canDecide()
                         ? ". Most voters are missing: failovers wait"
                         : canLoseAnother() ? "" : ". If another voter fails, failovers wait until one is back");
-        return text.append(canDecide()
-                        ? ". Start the missing voters, or name other nodes in their place"
-                        : ". Start the missing voters. If they run, compare their node ids and addresses with the voters setting")
+        return text.append(
+                        canDecide()
+                                ? ". Start the missing voters, or name other nodes in their place"
+                                : ". Start the missing voters. If they run, compare their node ids and addresses with the voters setting")
                 .toString();
     }
 }

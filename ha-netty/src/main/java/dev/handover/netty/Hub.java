@@ -282,7 +282,8 @@ final class Hub {
                     + " If there is no such node, correct its name in the voters setting";
         }
         if (!greeting.addressee().equals(self)) {
-            return "this is node " + self + ", not " + greeting.addressee() + ": the address is an old or a wrong one, or the name is misspelt in the voters setting";
+            return "this is node " + self + ", not " + greeting.addressee()
+                    + ": the address is an old or a wrong one, or the name is misspelt in the voters setting";
         }
         if (speaker.equals(self)) {
             listener.duplicate(

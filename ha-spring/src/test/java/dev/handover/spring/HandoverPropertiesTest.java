@@ -113,7 +113,9 @@ class HandoverPropertiesTest {
             assertThat(bound.handOverTimeout()).hasSeconds(7);
             HaNode.Builder builder = HaNode.builder(NodeId.of("a"));
             NodeSettings.apply(bound, builder);
-            assertThat(builder).hasFieldOrPropertyWithValue("transferWhenSlow", false).hasFieldOrPropertyWithValue("spare", 0);
+            assertThat(builder)
+                    .hasFieldOrPropertyWithValue("transferWhenSlow", false)
+                    .hasFieldOrPropertyWithValue("spare", 0);
             assertThat(context.getBean(HaNode.class).address()).hasToString("orders-1.example.com/<unresolved>:7199");
             assertThat(Continuity.of(context.getBean(HaNode.class)).targets())
                     .isEqualTo(Targets.NONE

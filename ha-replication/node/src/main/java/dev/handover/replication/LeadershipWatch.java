@@ -107,7 +107,8 @@ final class LeadershipWatch implements Registration {
             return;
         }
         if (before instanceof Leadership.Leading && now instanceof Leadership.Unsure unsure) {
-            LOG.info("{}. Tasks of the leader are interrupted until the leadership is confirmed again", unsure.reason());
+            LOG.info(
+                    "{}. Tasks of the leader are interrupted until the leadership is confirmed again", unsure.reason());
         }
         told = now;
         try {

@@ -225,7 +225,7 @@ class DiskFaultsTest {
         Running a = both.get(0);
         submit(a, 20);
         allAnswered();
-        disk("b").tearNextWrite();
+        disk("b").tearNextWrite("segment"); // not the seal in the state file, which may still be due
         answers.add(a.log().submit(bytes("x".repeat(10_000))));
         assertThat(fault(both.get(1))).contains("Disk failed: writing ", EIO);
         answers.get(20).get(10, TimeUnit.SECONDS);

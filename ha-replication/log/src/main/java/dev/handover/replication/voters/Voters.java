@@ -1,6 +1,5 @@
 package dev.handover.replication.voters;
 
-import java.util.regex.Pattern;
 import dev.handover.NodeId;
 import java.net.InetSocketAddress;
 import java.util.Collections;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -25,7 +25,8 @@ public record Voters(SortedMap<NodeId, InetSocketAddress> addresses) {
     }
 
     /** A name, an IPv4 address, or an IPv6 address with its zone. */
-    private static final Pattern HOST = Pattern.compile("[\\p{L}\\p{N}._-]+|[\\p{XDigit}.]*:[\\p{XDigit}.]*:[\\p{XDigit}.:]*(%[\\w.-]+)?");
+    private static final Pattern HOST =
+            Pattern.compile("[\\p{L}\\p{N}._-]+|[\\p{XDigit}.]*:[\\p{XDigit}.]*:[\\p{XDigit}.:]*(%[\\w.-]+)?");
 
     /**
      * Reads a setting such as {@code a=host1:7101,b=host2:7101,c=host3:7101}, or {@link #SELF}.

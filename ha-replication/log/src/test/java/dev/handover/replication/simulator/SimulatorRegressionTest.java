@@ -27,7 +27,11 @@ class SimulatorRegressionTest {
             new Found(9110, 2000, "the bound of I13 did not count what had to be caught up, an entry at a time"),
             new Found(2000248, 2000, "a log that was compacted under a probe was asked for ever (R3, I13)"),
             new Found(24738, 2000, "five nodes on slow links prevented each other's changes for ever (V1, I13)"),
-            new Found(69180, 2000, true, "entries that were refused before a snapshot counted as in transit for ever (I13)"));
+            new Found(
+                    69180,
+                    2000,
+                    true,
+                    "entries that were refused before a snapshot counted as in transit for ever (I13)"));
 
     @Test
     void shouldNotFindAgainWhatWasFoundOnce() {

@@ -52,6 +52,7 @@ public final class FaultyDisk implements Disk {
     private int failed;
     private long room = Long.MAX_VALUE;
     private boolean tearsNext;
+    private String tearsIn = "";
 
     /** Over the real disk. */
     public FaultyDisk() {
@@ -161,7 +162,15 @@ public final class FaultyDisk implements Disk {
 
     /** The next write takes half of what it is given, and fails when it is given the rest. */
     public void tearNextWrite() {
-        locked(() -> tearsNext = true);
+        tearNextWrite("");
+    }
+
+    /** The same for the next write to a file whose name ends like this. */
+    public void tearNextWrite(String nameEnds) {
+        locked(() -> {
+            tearsNext = true;
+            tearsIn = nameEnds;
+        });
     }
 
     private <T> T locked(java.util.function.Supplier<T> task) {
@@ -312,7 +321,7 @@ public final class FaultyDisk implements Disk {
             } catch (IOException e) {
                 throw Disk.failed("writing " + count + " bytes at byte " + position + " of", path, e);
             }
-            if (locked(() -> tearsNext) && count > 1) {
+            if (locked(() -> tearsNext && path.toString().endsWith(tearsIn)) && count > 1) {
                 locked(() -> tearsNext = false);
                 torn = true;
                 count /= 2;

@@ -2,14 +2,14 @@ package dev.handover.replication.voters;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.UUID;
-import java.util.List;
-import dev.handover.replication.register.VoterList;
-import dev.handover.NodeId;
 import dev.handover.Await;
+import dev.handover.NodeId;
 import dev.handover.coordination.Reachability;
+import dev.handover.replication.register.VoterList;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,7 +25,9 @@ class VoterWatchTest {
         VoterList list = new VoterList(
                 UUID.randomUUID(),
                 1,
-                three.stream().map(node -> new VoterList.Seat(node, UUID.randomUUID())).toList(),
+                three.stream()
+                        .map(node -> new VoterList.Seat(node, UUID.randomUUID()))
+                        .toList(),
                 List.of());
         VoterWatch same = new VoterWatch(three.get(0), three, Runnable::run);
         VoterWatch alone = new VoterWatch(three.get(0), three.subList(0, 1), Runnable::run);
@@ -34,7 +36,8 @@ class VoterWatchTest {
         alone.look(list, System.nanoTime());
 
         assertThat(same.difference()).isEmpty();
-        assertThat(alone.difference()).contains("names the voters [a], but the voters are [a, b, c]", "correct the setting");
+        assertThat(alone.difference())
+                .contains("names the voters [a], but the voters are [a, b, c]", "correct the setting");
     }
 
     @Test
