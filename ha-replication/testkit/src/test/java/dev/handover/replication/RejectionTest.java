@@ -224,6 +224,8 @@ class RejectionTest {
 
     @Test
     void shouldStopEveryReplicaOnAnyOtherExceptionAndSayWhatToDo() throws Exception {
+        // A spare replica may never learn that the entry is committed, and waits instead: see SkippedEntryTest.
+        cluster.settings = cluster.settings.andThen(builder -> builder.spare(0));
         cluster.machines = () -> new TestCluster.Journal() {
             @Override
             public byte[] apply(Command command) {

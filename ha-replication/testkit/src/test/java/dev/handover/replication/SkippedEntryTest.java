@@ -85,10 +85,12 @@ class SkippedEntryTest {
         assertThatThrownBy(() ->
                         cluster.running.get("b").log().submit(bytes("poison")).get(20, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class);
-        for (Running node : cluster.running.values()) {
-            await("it stops", () -> node.log().status().role() == Role.FAULTED);
-            assertThat(node.log().status().fault()).contains("ha-admin log skip --group g --index");
-        }
+        awaitStopped();
+        await("the leader has stopped", () -> cluster.running.get("a").log().status().role() == Role.FAULTED);
+        assertThat(cluster.running.values())
+                .map(node -> node.log().status())
+                .filteredOn(status -> status.role() == Role.FAULTED)
+                .allMatch(status -> status.fault().contains("ha-admin log skip --group g --index"));
         return cluster.running
                 .get("a")
                 .node()

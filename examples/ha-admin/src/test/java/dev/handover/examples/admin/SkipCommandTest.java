@@ -3,6 +3,9 @@ package dev.handover.examples.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.stream.Stream;
+import java.util.concurrent.Semaphore;
+import dev.handover.replication.Command;
 import dev.handover.GroupId;
 import dev.handover.Role;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
@@ -53,13 +56,19 @@ class SkipCommandTest {
     }
 
     private void start(String name) {
+        start(name, SkipCommandTest::doubled);
+    }
+
+    private static byte[] doubled(Command command) {
+        return bytes(String.valueOf(2 * Integer.parseInt(new String(command.payload(), StandardCharsets.UTF_8))));
+    }
+
+    private void start(String name, StateMachine machine) {
         HaNode node = TestNodes.node(name, zooKeeper.connectString(), directory.resolve(name))
                 .commandTimeout(Duration.ofSeconds(30))
                 .start();
         nodes.put(name, node);
-        StateMachine doubling = command ->
-                bytes(String.valueOf(2 * Integer.parseInt(new String(command.payload(), StandardCharsets.UTF_8))));
-        logs.put(name, node.join(GROUP, doubling));
+        logs.put(name, node.join(GROUP, machine));
     }
 
     private static byte[] bytes(String text) {
@@ -77,6 +86,34 @@ class SkipCommandTest {
                 String.valueOf(index),
                 "--zookeeper",
                 zooKeeper.connectString());
+    }
+
+    @Test
+    void shouldSkipTheEntryThatTheLastOfThreeHasNotReached() throws Exception {
+        Semaphore reached = new Semaphore(0);
+        start("c", command -> {
+            reached.acquireUninterruptibly();
+            return doubled(command);
+        });
+        try {
+            assertThat(logs.get("c").awaitInSync(LONG).get(60, TimeUnit.SECONDS).configuration().spare())
+                    .isEqualTo(1);
+            logs.get("a").submit(bytes("zwei"));
+            long deadline = System.nanoTime() + LONG.toNanos();
+            while (!Stream.of("a", "b").allMatch(name -> logs.get(name).status().role() == Role.FAULTED)) {
+                assertThat(System.nanoTime()).as("both stop in time").isLessThan(deadline);
+                Thread.sleep(20);
+            }
+            Matcher index = Pattern.compile("--index (\\d+)")
+                    .matcher(String.valueOf(logs.get("a").status().fault()));
+            assertThat(index.find()).isTrue();
+
+            Ran done = skip("g", Long.parseLong(index.group(1)));
+
+            assertThat(done.code()).as(done.err()).isEqualTo(Admin.OK);
+        } finally {
+            reached.release(100);
+        }
     }
 
     @Test
