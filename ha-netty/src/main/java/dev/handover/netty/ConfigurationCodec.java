@@ -57,7 +57,8 @@ final class ConfigurationCodec {
         }
     }
 
-    static VersionedConfiguration decode(WireReader in) throws WireFormatException {
+    /** @param withSpare whether the number of spare replicas follows, as the type of the message says */
+    static VersionedConfiguration decode(WireReader in, boolean withSpare) throws WireFormatException {
         int version = in.i32("transferred.version");
         UUID lineage = in.uuid("transferred.lineage");
         long epoch = in.i64("transferred.epoch");
@@ -78,10 +79,10 @@ final class ConfigurationCodec {
             removed.add(in.name("transferred.removed", NodeId::of));
         }
         int spare = 0;
-        if (in.hasMore()) {
+        if (withSpare) {
             spare = in.i32("transferred.spare");
             if (spare == 0) {
-                throw in.error("transferred.spare", "is 0, which is written by leaving it out");
+                throw in.error("transferred.spare", "is 0, which has another type of message");
             }
         }
         try {

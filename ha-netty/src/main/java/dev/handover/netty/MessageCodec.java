@@ -85,8 +85,10 @@ final class MessageCodec {
             return Wire.SNAPSHOT_ACK;
         } else if (message instanceof SnapshotOffer) {
             return Wire.SNAPSHOT_OFFER;
-        } else if (message instanceof Transferred) {
-            return Wire.TRANSFERRED;
+        } else if (message instanceof Transferred transferred) {
+            return transferred.configuration().configuration().spare() == 0
+                    ? Wire.TRANSFERRED
+                    : Wire.TRANSFERRED_WITH_SPARE;
         } else if (message instanceof LeaseRequest) {
             return Wire.LEASE_REQUEST;
         } else if (message instanceof LeaseGranted) {
@@ -323,7 +325,8 @@ final class MessageCodec {
                     case Wire.SNAPSHOT_CHUNK -> SnapshotCodec.decodeChunk(in);
                     case Wire.SNAPSHOT_ACK -> SnapshotCodec.decodeAck(in);
                     case Wire.SNAPSHOT_OFFER -> SnapshotCodec.decodeOffer(in);
-                    case Wire.TRANSFERRED -> new Transferred(ConfigurationCodec.decode(in));
+                    case Wire.TRANSFERRED -> new Transferred(ConfigurationCodec.decode(in, false));
+                    case Wire.TRANSFERRED_WITH_SPARE -> new Transferred(ConfigurationCodec.decode(in, true));
                     case Wire.ADMIN_REQUEST -> AdminCodec.decodeRequest(in);
                     case Wire.ADMIN_REPLY -> AdminCodec.decodeReply(in);
                     case Wire.REGISTERS -> new Message.Registers(in.bytes("registers.content"));

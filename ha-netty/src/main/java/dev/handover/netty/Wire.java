@@ -24,7 +24,8 @@ package dev.handover.netty;
  *             | size u32 | payload
  *             TRANSFERRED is version i32 | lineage uuid | epoch i64 | leader node str | leader logId uuid
  *             | count u32 | count x { node str | logId uuid } | minInSync i32 | featureLevel i32 | nonce uuid
- *             | reason str | leaseNanos i64 | count u32 | count x { removed node str } | spare i32 unless it is 0
+ *             | reason str | leaseNanos i64 | count u32 | count x { removed node str }
+ *             TRANSFERRED_WITH_SPARE is the same | spare i32, which is not 0
  *             PROMISE has its entries last, like APPEND
  *             JOIN is epoch i64 | lineage uuid | lastIndex i64 | lastEpoch i64 | featureLevel i32 | learner u8 (0 or 1)
  *             RESTING with the epoch READINESS + 1, 2 or 3 means ready, applying or stopping | appliedIndex i64
@@ -36,7 +37,7 @@ package dev.handover.netty;
  *             ADMIN_REQUEST and ADMIN_REPLY have their text behind a four-byte length
  * </pre>
  *
- * <p>Version 2 adds PREPARE, PROMISE and the spare replica of TRANSFERRED. They occur only in groups whose
+ * <p>Version 2 adds PREPARE, PROMISE and TRANSFERRED_WITH_SPARE. They occur only in groups whose
  * configuration has a spare replica, which nodes of version 1 refuse to read.
  *
  * <p>A connection between its dialer D and its acceptor A. The node with the smaller id decides which connection a pair
@@ -87,6 +88,7 @@ final class Wire {
     static final int TRANSFERRED = 26;
     static final int PREPARE = 27;
     static final int PROMISE = 28;
+    static final int TRANSFERRED_WITH_SPARE = 29;
     static final int SNAPSHOT_OFFER = 30;
     static final int SNAPSHOT_CHUNK = 31;
     static final int SNAPSHOT_ACK = 32;

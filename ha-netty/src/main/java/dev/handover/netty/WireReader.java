@@ -129,11 +129,6 @@ final class WireReader {
         return new WireFormatException(field, in.readerIndex() - start, problem);
     }
 
-    /** Returns whether the frame has more bytes, for a field at its end that may be left out. */
-    boolean hasMore() {
-        return in.isReadable();
-    }
-
     private void need(int bytes, String field) throws WireFormatException {
         if (in.readableBytes() < bytes) {
             throw error(field, "needs " + bytes + " bytes, " + in.readableBytes() + " are left");
