@@ -1,5 +1,6 @@
 package dev.handover.takeover.bluegreen;
 
+import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
@@ -36,6 +37,9 @@ final class Alignment {
     private final Runnable changed;
     private final Set<GroupId> underWay = new HashSet<>();
     private final Map<GroupId, Long> notBefore = new HashMap<>();
+    /** The groups that this instance leads, with the time at which that was first seen. */
+    private final Map<GroupId, Long> ledSince = new HashMap<>();
+
     private Set<NodeId> favoured = Set.of();
 
     Alignment(Instance instance, Runnable changed) {
@@ -52,20 +56,32 @@ final class Alignment {
             }
         });
         favour(live);
-        if (record.live().equals(instance.colour())) {
-            return;
-        }
+        boolean isLive = record.live().equals(instance.colour());
         int place = 0;
         for (ReplicatedLog log : instance.logs()) {
             GroupStatus status = log.status();
-            if (status.role() == Role.LEADER && status.configuration() != null) {
-                List<NodeId> targets = best(log.group(), status.configuration().inSync(), live);
+            Configuration configuration = status.configuration();
+            if (status.role() != Role.LEADER || configuration == null) {
+                ledSince.remove(log.group());
+            } else if (!wasJustGiven(log.group(), configuration) && !isLive) {
+                List<NodeId> targets = best(log.group(), configuration.inSync(), live);
                 if (!targets.isEmpty()) {
                     transfer(log, targets.get(place % targets.size()), record, caller);
                 }
             }
             place++;
         }
+    }
+
+    /**
+     * Returns whether another instance has transferred the group to this one a moment ago. That instance may know a
+     * newer record, in which this colour is live, so the group is not given back at once.
+     */
+    private boolean wasJustGiven(GroupId group, Configuration configuration) {
+        long now = instance.now();
+        Long since = ledSince.putIfAbsent(group, now);
+        return (since == null || now - since < AGAIN.toNanos())
+                && configuration.reason().startsWith("transfer from");
     }
 
     /** Prefers the nodes of the live colour. Among them, the priority decides. */
