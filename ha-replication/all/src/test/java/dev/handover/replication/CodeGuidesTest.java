@@ -72,7 +72,7 @@ class CodeGuidesTest {
         }
         assertThat(wrong).isEmpty();
         assertThat(rules)
-                .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, 25)
+                .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, 28)
                         .mapToObj(rule -> "R" + rule)
                         .toList());
     }

@@ -86,7 +86,9 @@ class SkippedEntryTest {
                         cluster.running.get("b").log().submit(bytes("poison")).get(20, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class);
         awaitStopped();
-        await("the leader has stopped", () -> cluster.running.get("a").log().status().role() == Role.FAULTED);
+        await(
+                "the leader has stopped",
+                () -> cluster.running.get("a").log().status().role() == Role.FAULTED);
         assertThat(cluster.running.values())
                 .map(node -> node.log().status())
                 .filteredOn(status -> status.role() == Role.FAULTED)

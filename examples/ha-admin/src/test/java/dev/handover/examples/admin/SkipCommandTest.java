@@ -3,12 +3,10 @@ package dev.handover.examples.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.stream.Stream;
-import java.util.concurrent.Semaphore;
-import dev.handover.replication.Command;
 import dev.handover.GroupId;
 import dev.handover.Role;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
+import dev.handover.replication.Command;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
@@ -18,9 +16,11 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -96,7 +96,11 @@ class SkipCommandTest {
             return doubled(command);
         });
         try {
-            assertThat(logs.get("c").awaitInSync(LONG).get(60, TimeUnit.SECONDS).configuration().spare())
+            assertThat(logs.get("c")
+                            .awaitInSync(LONG)
+                            .get(60, TimeUnit.SECONDS)
+                            .configuration()
+                            .spare())
                     .isEqualTo(1);
             logs.get("a").submit(bytes("zwei"));
             long deadline = System.nanoTime() + LONG.toNanos();
