@@ -174,6 +174,7 @@ class StartPageIT {
         int one = freePort();
         int two = freePort();
         run("one", commands.get(0).replace("7101", voter) + " --server.port=" + one);
+        await("one has begun the group", () -> answers(one, "health/leader"));
         run("two", commands.get(1).replace("7101", voter).replace("8081", String.valueOf(two)));
         await("one leads, and two is in sync", () -> answers(one, "health/leader") && answers(two, "health/in-sync"));
         String transfer = PageSource.lines("$ curl -H ").get(0);
@@ -185,11 +186,10 @@ class StartPageIT {
     private void await(String what, BooleanSupplier condition) throws Exception {
         long deadline = System.nanoTime() + SECONDS.toNanos(120);
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0
-                    || !processes.get(0).isAlive()
-                    || !processes.get(1).isAlive()) {
+            if (System.nanoTime() - deadline > 0 || !processes.stream().allMatch(Process::isAlive)) {
+                Path second = directory.resolve("two.log");
                 throw new AssertionError("not so: " + what + "\n" + Files.readString(directory.resolve("one.log"))
-                        + Files.readString(directory.resolve("two.log")));
+                        + (Files.exists(second) ? Files.readString(second) : ""));
             }
             Thread.sleep(100);
         }
