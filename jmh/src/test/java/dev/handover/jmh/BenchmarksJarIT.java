@@ -22,6 +22,7 @@ class BenchmarksJarIT {
     }
 
     @Test
+    @Tag(Repetitions.LONG)
     void shouldRunAClusterAndKillItsLeader(@TempDir Path directory) throws Exception {
         Files.writeString(directory.resolve("performance-notes.md"), "## Found\n\nby people\n");
         String output = java(

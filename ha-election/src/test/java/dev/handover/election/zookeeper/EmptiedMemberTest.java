@@ -4,6 +4,7 @@ import static dev.handover.coordination.ConfigurationStore.NOT_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Repetitions;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.VersionedRecord;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -69,6 +71,7 @@ class EmptiedMemberTest {
     }
 
     @Test
+    @Tag(Repetitions.LONG)
     void shouldStartWithoutALateMemberAndCopyWhatItMissed() throws Exception {
         start(1, 3);
         running.get(1).awaitServing(LIMIT);
@@ -80,6 +83,7 @@ class EmptiedMemberTest {
     }
 
     @Test
+    @Tag(Repetitions.LONG)
     void shouldGoOnWhenTwoHaveLostTheirDataAndAllAreThere() throws Exception {
         start(1, 2, 3);
         write(NOT_EXISTING, "green leads");
@@ -96,6 +100,7 @@ class EmptiedMemberTest {
     }
 
     @Test
+    @Tag(Repetitions.LONG)
     void shouldGoOnWithoutALostMemberWhenAnOperatorSaysSo() throws Exception {
         start(1, 2, 3);
         write(NOT_EXISTING, "green leads");

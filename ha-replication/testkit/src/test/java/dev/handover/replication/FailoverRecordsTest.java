@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Configuration;
 import dev.handover.NodeId;
+import dev.handover.Repetitions;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Failure;
 import dev.handover.continuity.Proof;
@@ -24,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -120,8 +122,9 @@ class FailoverRecordsTest {
     /** Leaders are killed before, while and after they write; sometimes all nodes are. */
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
+    @Tag(Repetitions.TAG)
     void shouldRecordEachFailoverOnceWhoeverIsKilledMeanwhile(int size) throws Exception {
-        int rounds = Integer.getInteger("continuity.rounds", 30);
+        int rounds = Integer.getInteger("continuity.rounds", Repetitions.of(10, 30));
         long seed = Long.getLong("continuity.seed", System.nanoTime());
         Random random = new Random(seed);
         Map<Long, Configuration> configurations = new ConcurrentHashMap<>();

@@ -2,6 +2,7 @@ package dev.handover.examples.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Repetitions;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +62,7 @@ class DemoIT {
     }
 
     @Test
+    @Tag(Repetitions.LONG)
     void shouldAlsoRunWithZooKeeper() throws Exception {
         Process demo = demo("--zookeeper", "--transfer", "--rounds", "1", "--writers", "2", "--plain");
         assertThat(demo.waitFor(120, TimeUnit.SECONDS)).isTrue();
@@ -70,6 +73,7 @@ class DemoIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"--transfer", "--stop"})
+    @Tag(Repetitions.LONG)
     void shouldFailNoRequestWhenTheLeaderGoesAsPlanned(String kind) throws Exception {
         Process demo = demo(kind, "--rounds", "1", "--writers", "8", "--plain");
         assertThat(demo.waitFor(120, TimeUnit.SECONDS)).isTrue();

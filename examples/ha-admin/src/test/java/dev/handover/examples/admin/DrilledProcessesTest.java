@@ -3,6 +3,7 @@ package dev.handover.examples.admin;
 import static dev.handover.continuity.DrillReport.Outcome.UNFINISHED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Repetitions;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.DrillReport;
 import dev.handover.continuity.DrillReport.Outcome;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,6 +109,7 @@ class DrilledProcessesTest {
     }
 
     @Test
+    @Tag(Repetitions.LONG)
     void shouldRestoreTheConnectionsWhoeverEndsInTheMiddle() throws Exception {
         Ran handOver = drill("hand-over"); // the group is whole
         assertThat(handOver.code()).as(handOver.toString()).isEqualTo(Admin.OK);
