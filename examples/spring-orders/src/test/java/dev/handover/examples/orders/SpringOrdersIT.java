@@ -3,6 +3,7 @@ package dev.handover.examples.orders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.handover.Repetitions;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +36,7 @@ class SpringOrdersIT {
     private final AtomicBoolean stop = new AtomicBoolean();
 
     @Test
+    @Tag(Repetitions.LONG)
     @Timeout(480)
     void shouldFailNoRequestInARollingRestartAndLoseNothingWhenTheLeaderIsKilled() throws Exception {
         assumeTrue(
