@@ -291,14 +291,7 @@ final class MessageCodec {
                                 in.i64("prepare.epoch"), in.i64("prepare.index"), in.i64("prepare.indexEpoch"));
                     case Wire.PROMISE -> decodePromise(in);
                     case Wire.STALE -> new Stale(in.i64("stale.epoch"));
-                    case Wire.JOIN ->
-                        new Join(
-                                in.i64("join.epoch"),
-                                in.uuid("join.lineage"),
-                                in.i64("join.lastIndex"),
-                                in.i64("join.lastEpoch"),
-                                in.i32("join.featureLevel"),
-                                in.flag("join.learner"));
+                    case Wire.JOIN -> decodeJoin(in);
                     case Wire.REST -> new Message.Rest(in.i64("rest.epoch"), in.i64("rest.lastIndex"));
                     case Wire.RESTING -> decodeResting(in);
                     case Wire.LACKS_ROOM -> new Message.LacksRoom(in.i64("lacksRoom.epoch"));
@@ -343,6 +336,16 @@ final class MessageCodec {
         long commitIndex = in.i64("append.commitIndex");
         long round = in.i64("append.round");
         return new Append(epoch, prevIndex, prevEpoch, CommandCodec.decodeEntries(in), commitIndex, round);
+    }
+
+    private static Join decodeJoin(WireReader in) throws WireFormatException {
+        return new Join(
+                in.i64("join.epoch"),
+                in.uuid("join.lineage"),
+                in.i64("join.lastIndex"),
+                in.i64("join.lastEpoch"),
+                in.i32("join.featureLevel"),
+                in.flag("join.learner"));
     }
 
     private static Message.Promise decodePromise(WireReader in) throws WireFormatException {

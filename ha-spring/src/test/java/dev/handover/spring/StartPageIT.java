@@ -69,6 +69,9 @@ class StartPageIT {
 
     private final Map<String, ConfigurableApplicationContext> instances = new TreeMap<>();
     private final List<Process> processes = new ArrayList<>();
+    /** Those of the processes that are instances of the application. */
+    private final List<Process> applications = new ArrayList<>();
+
     private ClassLoader before;
     private URLClassLoader loader;
 
@@ -186,7 +189,7 @@ class StartPageIT {
     private void await(String what, BooleanSupplier condition) throws Exception {
         long deadline = System.nanoTime() + SECONDS.toNanos(120);
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0 || !processes.stream().allMatch(Process::isAlive)) {
+            if (System.nanoTime() - deadline > 0 || !applications.stream().allMatch(Process::isAlive)) {
                 Path second = directory.resolve("two.log");
                 throw new AssertionError("not so: " + what + "\n" + Files.readString(directory.resolve("one.log"))
                         + (Files.exists(second) ? Files.readString(second) : ""));
@@ -208,11 +211,13 @@ class StartPageIT {
                 "--management.endpoints.web.exposure.include=health,handover",
                 "--management.endpoint.handover.access=unrestricted"));
         command.addAll(List.of(arguments.strip().split(" +")));
-        processes.add(new ProcessBuilder(command)
+        Process application = new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve(name + ".log").toFile())
-                .start());
+                .start();
+        processes.add(application);
+        applications.add(application);
     }
 
     private boolean answers(int port, String path) {
