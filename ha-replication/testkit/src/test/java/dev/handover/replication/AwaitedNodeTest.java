@@ -107,7 +107,12 @@ class AwaitedNodeTest {
     void shouldNameTheNodeThatIsMissingForMinInSync() throws Exception {
         cluster.settings =
                 builder -> builder.commandTimeout(Duration.ofSeconds(1)).minInSync(2);
-        List<Running> both = List.of(cluster.start("a"), cluster.start("b"));
+        Running a = cluster.start("a");
+        // A leader that loses its follower still answers reads. So a must found the group, and b must take over.
+        TestCluster.await(
+                "a has founded the group",
+                () -> cluster.store.configuration(TestCluster.GROUP).isPresent());
+        List<Running> both = List.of(a, cluster.start("b"));
         for (Running node : both) {
             node.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
         }
