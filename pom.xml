@@ -68,8 +68,8 @@
     <handover.soak.seconds>20</handover.soak.seconds>
     <skipTests>false</skipTests>
     <handover.skip.unit.tests>${skipTests}</handover.skip.unit.tests>
-    <!-- JVMs of tests live for minutes at most: the second compiler takes more from them than it gives. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:ActiveProcessorCount=${handover.test.processors}</argLine>
+    <!-- JVMs of tests live for minutes at most: the second compiler and the threads of G1 take more than they give. -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn96m -XX:ReservedCodeCacheSize=240m -XX:ActiveProcessorCount=${handover.test.processors}</argLine>
     <!-- Processors that the JVMs of tests see, because users have more than the build, and the JDK uses other threads with
          fewer than three. -1: the real number. -->
     <handover.test.processors>8</handover.test.processors>
