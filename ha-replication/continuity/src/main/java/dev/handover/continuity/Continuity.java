@@ -66,6 +66,10 @@ public final class Continuity {
 
         void breaker(String guard, boolean open, String detail);
 
+        default Dependencies dependencies() {
+            throw new IllegalStateException("dependencies are known to nodes; ask one of them");
+        }
+
         /** Returns whether the clocks of the connected nodes agree. */
         default ClockCheck clocks() {
             return ClockCheck.GOOD;
@@ -223,6 +227,15 @@ public final class Continuity {
      */
     public ClockCheck clocks() {
         return records.clocks();
+    }
+
+    /**
+     * Returns what this instance depends on, and what stops working without it.
+     *
+     * @throws IllegalStateException if this is not the continuity of a node
+     */
+    public Dependencies dependencies() {
+        return records.dependencies();
     }
 
     /**

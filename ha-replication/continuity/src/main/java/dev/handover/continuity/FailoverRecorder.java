@@ -57,6 +57,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
     private final SharedRecord<Book> book;
     private final Incidents incidents;
     private final NodeClocks clocks;
+    private final Dependencies dependencies;
     private volatile Evidence evidence = new Evidence(EvidenceScope.of("default"));
     private volatile @Nullable RecordStore records;
     private volatile @Nullable Drills drills;
@@ -76,6 +77,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         book = new SharedRecord<>(self, RECORD, Book.format(System.currentTimeMillis()), () -> look.in(0));
         incidents = new Incidents(self, targets, peers);
         clocks = new NodeClocks(self, peers);
+        dependencies = Dependencies.of(self);
     }
 
     /**
@@ -368,6 +370,11 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         @Override
         public Targets targets() {
             return targets;
+        }
+
+        @Override
+        public Dependencies dependencies() {
+            return dependencies;
         }
 
         @Override
