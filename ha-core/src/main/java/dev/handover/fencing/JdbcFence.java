@@ -1,5 +1,7 @@
 package dev.handover.fencing;
 
+import dev.handover.timing.Timers;
+import dev.handover.guard.ServiceStatus;
 import dev.handover.FencedException;
 import dev.handover.OutcomeUnknownException;
 import dev.handover.guard.Guard;
@@ -41,6 +43,8 @@ public final class JdbcFence implements FencingGuard {
     private final @Nullable Guard guard;
     private final int maxRuns;
     private final AtomicBoolean prepared;
+    private final boolean critical;
+    private final DatabaseProbe probe;
 
     /**
      * Creates a fence for this resource. Does not connect.
@@ -54,11 +58,15 @@ public final class JdbcFence implements FencingGuard {
                 checkedName(resource),
                 null,
                 1,
-                new AtomicBoolean());
+                new AtomicBoolean(),
+                false,
+                new DatabaseProbe(dataSource, resource, System::nanoTime, Timers.SHARED));
     }
 
     private JdbcFence(
-            DataSource dataSource, String resource, @Nullable Guard guard, int maxRuns, AtomicBoolean prepared) {
+            DataSource dataSource, String resource, @Nullable Guard guard, int maxRuns, AtomicBoolean prepared, boolean critical, DatabaseProbe probe) {
+        this.critical = critical;
+        this.probe = probe;
         this.dataSource = dataSource;
         this.resource = resource;
         this.guard = guard;
@@ -87,7 +95,7 @@ public final class JdbcFence implements FencingGuard {
      * @return throws {@link dev.handover.guard.GuardRefusedException} when the guard refuses a call
      */
     public JdbcFence guardedBy(Guard newGuard) {
-        return new JdbcFence(dataSource, resource, newGuard, maxRuns, prepared);
+        return new JdbcFence(dataSource, resource, newGuard, maxRuns, prepared, critical, probe);
     }
 
     /**
@@ -102,7 +110,39 @@ public final class JdbcFence implements FencingGuard {
         if (newMaxRuns < 1) {
             throw new IllegalArgumentException("maxRuns " + newMaxRuns + " would never run the work; use 1 or more");
         }
-        return new JdbcFence(dataSource, resource, guard, newMaxRuns, prepared);
+        return new JdbcFence(dataSource, resource, guard, newMaxRuns, prepared, critical, probe);
+    }
+
+    /**
+     * Returns the same fence, declaring that the instance is of no use without its database. The instance is not ready
+     * while the database is {@linkplain #serviceStatus down}, if the fence is one of its dependencies ({@code
+     * docs/dependencies.md}).
+     */
+    public JdbcFence critical() {
+        return new JdbcFence(dataSource, resource, guard, maxRuns, prepared, true, probe);
+    }
+
+    /** Returns whether this fence or its guard is {@linkplain #critical critical}. */
+    public boolean isCritical() {
+        return critical || (guard != null && guard.isCritical());
+    }
+
+    /** Returns the name of the resource. */
+    public String resource() {
+        return resource;
+    }
+
+    /**
+     * Returns whether the database answers, as of the last check. Never blocks. If the database has not answered for 5 s
+     * (half a second if it is critical), this starts another check, which validates a connection of the data source. The
+     * database is down after two failed checks in a row, after one that takes 5 s, and while the fence's guard says so.
+     */
+    public ServiceStatus serviceStatus() {
+        ServiceStatus checked = probe.status(isCritical());
+        ServiceStatus guarded = guard == null ? checked : guard.serviceStatus();
+        return checked.state() != ServiceStatus.State.DOWN && guarded.state() == ServiceStatus.State.DOWN
+                ? guarded
+                : checked;
     }
 
     /** An access to the database. */
@@ -196,6 +236,7 @@ public final class JdbcFence implements FencingGuard {
         for (int attempt = 1; ; attempt++) {
             try {
                 table.admit(borrowed.connection(), epoch);
+                probe.answered();
                 return;
             } catch (Throwable e) {
                 borrowed.rollBack(e);
@@ -293,6 +334,7 @@ public final class JdbcFence implements FencingGuard {
             prepareBeside(connection);
         }
         table.admit(connection, epoch);
+        probe.answered();
     }
 
     /** Creates the table and the row if they are missing, without an effect on the caller's transaction. */

@@ -67,6 +67,25 @@ final class Endpoint<T> {
                         || detector.isEjected(number));
     }
 
+    /** Returns whether it gets no ordinary calls, for whatever reason. */
+    boolean isLost() {
+        return isKeptAway() || isForcedOpen();
+    }
+
+    /** Returns whether the wait of its ejection, or else of its breaker, is over. */
+    boolean isDue() {
+        return !isForcedOpen()
+                && (detector.isEjected(number)
+                        ? detector.probedInNanos(number) <= 0
+                        : guard.status().openFor().isZero());
+    }
+
+    private boolean isForcedOpen() {
+        return guard.circuitBreaker()
+                .filter(breaker -> breaker.getState() == CircuitBreaker.State.FORCED_OPEN)
+                .isPresent();
+    }
+
     /** Returns the nanoseconds until it may be called as a last resort. */
     long lastResortInNanos() {
         return lastResortAt.get() - time.nanos();

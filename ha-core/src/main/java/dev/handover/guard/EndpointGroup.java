@@ -1,5 +1,6 @@
 package dev.handover.guard;
 
+import dev.handover.guard.ServiceStatus.State;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,6 +51,7 @@ public final class EndpointGroup<T> implements AutoCloseable {
         final Budget hedges = new Budget(EndpointGroupBuilder.HEDGE_PERCENT);
         final @Nullable Deadlines hedging;
         final LastResort<T> lastResort;
+        final boolean critical;
         private final AtomicInteger turn = new AtomicInteger();
         private final Runnable onClose;
 
@@ -62,7 +64,9 @@ public final class EndpointGroup<T> implements AutoCloseable {
                 Supplier<@Nullable String> leader,
                 @Nullable Duration hedgeAfter,
                 @Nullable Prober<T> prober,
+                boolean critical,
                 Runnable onClose) {
+            this.critical = critical;
             this.name = name;
             this.time = time;
             this.endpoints = List.copyOf(endpoints);
@@ -272,6 +276,36 @@ public final class EndpointGroup<T> implements AutoCloseable {
                         shared.detector.latency(endpoint.number),
                         shared.detector.ejections(endpoint.number)))
                 .toList();
+    }
+
+    /** Returns whether the group was built as {@linkplain EndpointGroupBuilder#critical critical}. */
+    public boolean isCritical() {
+        return shared.critical;
+    }
+
+    /**
+     * Returns whether the service works. Never blocks. It is down while each endpoint is ejected or has an open circuit
+     * breaker, and the group's {@linkplain EndpointGroupBuilder#probe probe} is started then. Without a probe, it is
+     * unknown as soon as the wait of one endpoint is over, because only calls can find out.
+     */
+    public ServiceStatus serviceStatus() {
+        List<String> away = shared.endpoints.stream()
+                .filter(Endpoint::isLost)
+                .map(endpoint -> endpoint.name)
+                .toList();
+        if (away.size() == shared.endpoints.size()) {
+            return shared.lastResort.probeAll() || shared.endpoints.stream().noneMatch(Endpoint::isDue)
+                    ? new ServiceStatus(State.DOWN, "no endpoint answers")
+                    : new ServiceStatus(State.UNKNOWN, "it was down; the next calls find out whether it is back");
+        }
+        if (!away.isEmpty()) {
+            return new ServiceStatus(State.DEGRADED, "left out: " + String.join(", ", away));
+        }
+        List<GuardStatus> guards =
+                shared.endpoints.stream().map(each -> each.guard.status()).toList();
+        return guards.stream().allMatch(guard -> guard.succeeded() == 0)
+                ? new ServiceStatus(State.UNKNOWN, "no call has succeeded yet")
+                : new ServiceStatus(State.UP, "no endpoint is left out");
     }
 
     /**

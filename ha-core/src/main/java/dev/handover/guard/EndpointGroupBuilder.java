@@ -1,5 +1,6 @@
 package dev.handover.guard;
 
+import java.util.concurrent.atomic.AtomicReference;
 import dev.handover.logging.Loggers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +39,8 @@ public final class EndpointGroupBuilder<T> {
     private @Nullable Duration hedgeAfter;
     private @Nullable Function<? super T, ? extends CompletionStage<?>> probe;
     private @Nullable GuardRegistry registry;
+
+    private boolean critical;
 
     EndpointGroupBuilder(String name) {
         if (name.isBlank() || name.length() > 32) {
@@ -140,6 +143,16 @@ public final class EndpointGroupBuilder<T> {
         return this;
     }
 
+    /**
+     * Declares that the instance is of no use without this service. It is not ready while all endpoints are {@linkplain
+     * EndpointGroup#serviceStatus down}, if the group is one of its dependencies ({@code docs/dependencies.md}). Needs
+     * the circuit breakers of the endpoints. Default: not critical.
+     */
+    public EndpointGroupBuilder<T> critical() {
+        critical = true;
+        return this;
+    }
+
     EndpointGroupBuilder<T> time(Time newTime) {
         time = newTime;
         return this;
@@ -168,6 +181,7 @@ public final class EndpointGroupBuilder<T> {
             GuardBuilder guard =
                     Guard.named(name + "." + endpoint).time(time).in(target).notCarriedOut(notCarriedOut);
             guards.accept(guard);
+            check(guard);
             endpoints.add(new Endpoint<>(
                     endpoints.size(),
                     endpoint,
@@ -176,13 +190,29 @@ public final class EndpointGroupBuilder<T> {
                     detector,
                     time));
         }
-        return new EndpointGroup<>(
+        AtomicReference<EndpointGroup<T>> built = new AtomicReference<>();
+        EndpointGroup<T> group = new EndpointGroup<>(
                 new EndpointGroup.Shared<>(
-                        name, time, endpoints, detector, selection, leader, hedgeAfter, prober, () -> {
+                        name, time, endpoints, detector, selection, leader, hedgeAfter, prober, critical, () -> {
                             closed.set(true);
+                            target.unregister(Objects.requireNonNull(built.get()));
                             names.forEach(endpoint -> target.remove(name + "." + endpoint));
                         }),
                 false);
+        built.set(group);
+        target.register(group);
+        return group;
+    }
+
+    private void check(GuardBuilder guard) {
+        if (guard.isCritical()) {
+            throw new IllegalArgumentException("the guard of a single endpoint of group '" + name
+                    + "' is critical; call critical() on the builder of the group instead");
+        }
+        if (critical && !guard.hasBreaker()) {
+            throw new IllegalArgumentException("group '" + name + "' is critical and has no circuit breakers, which"
+                    + " would notice the loss of its service; keep the breakers, or do not make the group critical");
+        }
     }
 
     private void tell(EndpointChange change) {

@@ -294,6 +294,20 @@ public final class Guard {
         return layers.status();
     }
 
+    /** Returns whether the guard was built as {@linkplain GuardBuilder#critical critical}. */
+    public boolean isCritical() {
+        return layers.critical;
+    }
+
+    /**
+     * Returns whether the service works, and starts the {@linkplain GuardBuilder#probe probe} if it is due. Never
+     * blocks. The service is down while the circuit breaker is open. When the breaker's wait is over, it stays down until
+     * the probe succeeds. Without a probe it is unknown then, because only calls can close the breaker.
+     */
+    public ServiceStatus serviceStatus() {
+        return layers.service.status(layers.status(), layers.limitNanos());
+    }
+
     /** Returns how many retries were not made because the retry budget was used up. */
     public long retriesRefused() {
         return layers.unaffordable.sum();

@@ -1,5 +1,7 @@
 package dev.handover.guard;
 
+import java.util.function.Supplier;
+import java.util.concurrent.CompletionStage;
 import dev.handover.FencedException;
 import io.github.resilience4j.bulkhead.Bulkhead;
 import io.github.resilience4j.bulkhead.BulkheadConfig;
@@ -40,6 +42,9 @@ public final class GuardBuilder {
     private boolean interrupting = true;
     private @Nullable Consumer<RetryConfig.Builder<Object>> retry;
     private Predicate<? super Exception> notCarriedOut = failure -> false;
+
+    private boolean critical;
+    private @Nullable Supplier<? extends CompletionStage<?>> probe;
 
     GuardBuilder(String name) {
         if (name.isBlank() || name.length() > 64) {
@@ -200,6 +205,35 @@ public final class GuardBuilder {
         return this;
     }
 
+    /**
+     * Declares that the instance is of no use without this service. It is not ready while the service is {@linkplain
+     * Guard#serviceStatus down}, if the guard is one of its dependencies ({@code docs/dependencies.md}). Needs the
+     * circuit breaker. Default: not critical.
+     */
+    public GuardBuilder critical() {
+        critical = true;
+        return this;
+    }
+
+    /**
+     * Sets a call that finds out whether the service is back, for an instance that gets no traffic. When the wait of an
+     * open breaker is over, {@link Guard#serviceStatus} starts it on another thread, one at a time, and its success
+     * closes the breaker. The function must not block. Its stage is given up after the time limit, or after 2 s without
+     * one. Default: ordinary calls are the probes.
+     */
+    public GuardBuilder probe(Supplier<? extends CompletionStage<?>> question) {
+        probe = Objects.requireNonNull(question, "question");
+        return this;
+    }
+
+    boolean isCritical() {
+        return critical;
+    }
+
+    boolean hasBreaker() {
+        return breaking;
+    }
+
     GuardBuilder time(Time time) {
         this.time = time;
         return this;
@@ -207,6 +241,10 @@ public final class GuardBuilder {
 
     /** Checks the settings, and builds and registers the guard. A name can be used once in each registry. */
     public Guard build() {
+        if (critical && !breaking) {
+            throw new IllegalArgumentException("guard '" + name + "' is critical and has no circuit breaker, which"
+                    + " would notice the loss of its service; keep the breaker, or do not make the guard critical");
+        }
         GuardRegistry target = registry == null ? GuardRegistry.create() : registry;
         return target.register(name, () -> new Guard(layers(target), target, false, false, true));
     }
@@ -235,7 +273,9 @@ public final class GuardBuilder {
                 rateLimit,
                 newLimiter,
                 newRetry,
-                notCarriedOut);
+                notCarriedOut,
+                critical,
+                new BreakerProbe(name, time, newBreaker, probe));
     }
 
     private CircuitBreakerConfig breaker(Layers.OpenUntil openUntil) {

@@ -1,5 +1,6 @@
 package dev.handover.guard;
 
+import java.util.concurrent.CopyOnWriteArrayList;
 import io.github.resilience4j.bulkhead.BulkheadRegistry;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.github.resilience4j.retry.RetryRegistry;
@@ -26,6 +27,8 @@ public final class GuardRegistry {
     private final RetryRegistry retries = RetryRegistry.ofDefaults();
     private final Map<String, Guard> guards = new TreeMap<>();
 
+    private final List<EndpointGroup<?>> groups = new CopyOnWriteArrayList<>();
+
     private GuardRegistry() {}
 
     /** Returns an empty registry. */
@@ -51,6 +54,19 @@ public final class GuardRegistry {
     /** Returns all guards, sorted by name. */
     public synchronized Collection<Guard> guards() {
         return List.copyOf(guards.values());
+    }
+
+    /** Returns the groups of endpoints that were built in this registry and are not closed. */
+    public List<EndpointGroup<?>> endpointGroups() {
+        return List.copyOf(groups);
+    }
+
+    void register(EndpointGroup<?> group) {
+        groups.add(group);
+    }
+
+    void unregister(EndpointGroup<?> group) {
+        groups.remove(group);
     }
 
     /** Removes a guard and its metrics. The guard itself still works. Has no effect if there is none of this name. */

@@ -1,5 +1,7 @@
 package dev.handover.guard;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import dev.handover.timing.Timers;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class LastResort<T> {
     private final List<Endpoint<T>> endpoints;
     private final @Nullable Prober<T> prober;
+
+    private final AtomicBoolean starting = new AtomicBoolean();
 
     LastResort(List<Endpoint<T>> endpoints, @Nullable Prober<T> prober) {
         this.endpoints = endpoints;
@@ -38,6 +42,22 @@ final class LastResort<T> {
             }
         }
         return next != null && next.takeLastResort() ? next.beginLastResort() : null;
+    }
+
+    /** Starts the probes that are due, on another thread. Returns false if the group has no probe. */
+    boolean probeAll() {
+        if (prober != null && starting.compareAndSet(false, true)) {
+            Timers.SHARED.execute(this::startProbes);
+        }
+        return prober != null;
+    }
+
+    private void startProbes() {
+        try {
+            begin();
+        } finally {
+            starting.set(false);
+        }
     }
 
     /** Has the other endpoints probed soon, because one answers again and the cause may have been the same for all. */

@@ -35,6 +35,8 @@ final class Layers {
 
     final String name;
     final Time time;
+    final boolean critical;
+    final BreakerProbe service;
     final @Nullable CircuitBreaker breaker;
     final @Nullable Bulkhead bulkhead;
     final @Nullable Bulkhead reserve;
@@ -69,8 +71,12 @@ final class Layers {
             @Nullable BooleanSupplier rateLimit,
             @Nullable TimeLimiter limiter,
             @Nullable Retry retry,
-            Predicate<? super Exception> notCarriedOut) {
+            Predicate<? super Exception> notCarriedOut,
+            boolean critical,
+            BreakerProbe service) {
         this.name = name;
+        this.critical = critical;
+        this.service = service;
         this.time = time;
         this.breaker = breaker;
         this.openUntil = openUntil;

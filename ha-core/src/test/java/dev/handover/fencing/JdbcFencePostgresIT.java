@@ -3,6 +3,8 @@ package dev.handover.fencing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Timeout;
+import dev.handover.guard.ServiceStatus;
 import dev.handover.FreePort;
 import dev.handover.OutcomeUnknownException;
 import java.io.IOException;
@@ -38,6 +40,10 @@ class JdbcFencePostgresIT extends JdbcFenceFailuresContract {
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
         port = FreePort.next();
         run("initdb", "-D", data(), "-U", "test", "-A", "trust", "-E", "UTF8", "--no-sync");
+        start();
+    }
+
+    private static void start() throws Exception {
         run(
                 "pg_ctl",
                 "-D",
@@ -115,6 +121,28 @@ class JdbcFencePostgresIT extends JdbcFenceFailuresContract {
         limited.setURL(((PGSimpleDataSource) dataSource).getURL());
         limited.setUser("limited");
         return limited;
+    }
+
+    @Test
+    @Timeout(120)
+    void shouldNoticeWithoutATransactionThatTheServerIsGoneAndBack() throws Exception {
+        JdbcFence critical = fence.critical();
+        await(critical, ServiceStatus.State.UP);
+        run("pg_ctl", "-D", data(), "-m", "fast", "-w", "stop");
+        try {
+            await(critical, ServiceStatus.State.DOWN);
+            assertThat(critical.serviceStatus().detail()).isEqualTo("it does not answer: PSQLException 08001");
+            assertThatThrownBy(() -> critical.inTransaction(1, connection -> 1)).isInstanceOf(SQLException.class);
+        } finally {
+            start();
+        }
+        await(critical, ServiceStatus.State.UP);
+    }
+
+    private static void await(JdbcFence watched, ServiceStatus.State state) throws InterruptedException {
+        while (watched.serviceStatus().state() != state) {
+            Thread.sleep(20);
+        }
     }
 
     /** COMMIT of an aborted transaction answers ROLLBACK, which the driver does not report. */

@@ -1,5 +1,7 @@
 package dev.handover.spring;
 
+import java.util.Objects;
+import java.util.List;
 import dev.handover.guard.Guard;
 import dev.handover.guard.GuardRegistry;
 import dev.handover.logging.Loggers;
@@ -47,7 +49,13 @@ final class GuardBeans implements SmartInitializingSingleton {
     public void afterSingletonsInstantiated() {
         Map<String, Guard> own = new TreeMap<>(beans.getBeansOfType(Guard.class));
         for (String name : configured.keySet()) {
-            if (own(name, own).isPresent()) {
+            Guard bean = own(name, own).orElse(null);
+            if (bean != null && !bean.isCritical() && Objects.requireNonNull(configured.get(name)).critical()) {
+                throw new InvalidPropertyException(
+                        GuardProperties.PREFIX + "." + name + ".critical",
+                        "has no effect, because the application has a bean for this guard",
+                        "Call critical() on the builder of that bean, and leave the property out.");
+            } else if (bean != null) {
                 LOG.warn("{}.{} is not used: the application has a bean for this guard", GuardProperties.PREFIX, name);
             } else {
                 get(name);
@@ -90,6 +98,24 @@ final class GuardBeans implements SmartInitializingSingleton {
         return false;
     }
 
+    /** Returns the name of the guard that an annotation means, without creating it; empty if there is none. */
+    String nameOf(String annotated) {
+        Map<String, Guard> own = new TreeMap<>(beans.getBeansOfType(Guard.class));
+        if (annotated.isEmpty()) {
+            return own.size() == 1 ? Objects.requireNonNullElse(get("").name(), "") : ""; // null from a mock
+        }
+        return own(annotated, own).map(Guard::name).orElseGet(() -> configuredName(annotated));
+    }
+
+    /** Returns what the properties say stops without each guard, by the name of the guard. */
+    Map<String, List<String>> neededFor() {
+        Map<String, List<String>> all = new TreeMap<>();
+        configured.forEach((name, settings) -> all.put(
+                nameOf(name),
+                settings.neededFor().stream().filter(text -> !text.isBlank()).toList()));
+        return all;
+    }
+
     Guard get(String name) {
         return found.computeIfAbsent(name, this::find);
     }
@@ -113,7 +139,7 @@ final class GuardBeans implements SmartInitializingSingleton {
         return bean != null
                 ? Optional.of(bean)
                 : own.values().stream()
-                        .filter(guard -> guard.name().equals(name))
+                        .filter(guard -> name.equals(guard.name()))
                         .findFirst();
     }
 

@@ -1,5 +1,6 @@
 package dev.handover.spring;
 
+import java.util.List;
 import dev.handover.guard.AdaptiveLimit;
 import dev.handover.guard.BreakerSettings;
 import dev.handover.guard.Guard;
@@ -22,6 +23,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param interrupts Whether a call that is given up is cancelled, or its thread interrupted.
  * @param controlReserve Number of calls of control traffic that are allowed when the bulkhead is full; 2 by default, 0
  *     for none.
+ * @param critical Whether the instance is not ready while the service is down.
+ * @param neededFor What stops working without the service, in addition to the methods that are annotated.
  * @param circuitBreaker Refuses calls while too many fail or are slow.
  * @param bulkhead Limits concurrent calls.
  * @param retry Repeats calls. Off unless max-attempts is set.
@@ -30,6 +33,8 @@ record GuardProperties(
         @Nullable Duration timeLimit,
         @DefaultValue("true") boolean interrupts,
         @Nullable Integer controlReserve,
+        @DefaultValue("false") boolean critical,
+        @DefaultValue List<String> neededFor,
         @DefaultValue CircuitBreaker circuitBreaker,
         @DefaultValue Bulkhead bulkhead,
         @DefaultValue Retry retry) {
@@ -152,6 +157,9 @@ record GuardProperties(
                     () -> timeLimit.isZero() || timeLimit.compareTo(FOR_EVER) > 0
                             ? guard.withoutTimeLimit()
                             : guard.timeLimit(timeLimit));
+        }
+        if (critical) {
+            guard.critical();
         }
         if (!interrupts) {
             guard.withoutInterrupts();

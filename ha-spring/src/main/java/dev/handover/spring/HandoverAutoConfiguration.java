@@ -342,7 +342,7 @@ public final class HandoverAutoConfiguration {
             HandoverProperties properties,
             ConfigurableListableBeanFactory beans) {
         return new ReadinessGate(
-                context, availability, () -> SharedGroup.after(logs.stream().toList(), beans), properties);
+                context, availability, () -> SharedGroup.after(logs.stream().toList(), beans), Boolean.TRUE.equals(properties.learner()));
     }
 
     @Bean

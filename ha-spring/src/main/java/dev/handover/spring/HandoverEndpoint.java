@@ -35,6 +35,7 @@ final class HandoverEndpoint {
             new WebEndpointResponse<>(WebEndpointResponse.STATUS_NOT_FOUND);
     private static final int CONFLICT = 409;
     private static final int GATEWAY_TIMEOUT = 504;
+    private static final MimeType TEXT = MimeType.valueOf("text/plain;charset=utf-8");
     private static final MimeType JSON = MimeType.valueOf("application/json");
 
     private final OpsModel model;
@@ -56,7 +57,7 @@ final class HandoverEndpoint {
     }
 
     /** Returns the page, or a part that the page requests relative to its own address. */
-    @ReadOperation(produces = {"text/html", "application/json", "text/event-stream"})
+    @ReadOperation(produces = {"text/html", "application/json", "text/event-stream", "text/plain"})
     Object part(@Selector String name, SecurityContext security) {
         boolean known = security.getPrincipal() != null;
         return switch (name) {
@@ -64,6 +65,10 @@ final class HandoverEndpoint {
             case "status.json" ->
                 new WebEndpointResponse<>(
                         offered(known, model.snapshot()).toJson(), WebEndpointResponse.STATUS_OK, JSON);
+            case "dependencies.json" ->
+                new WebEndpointResponse<>(model.dependencies().toJson(), WebEndpointResponse.STATUS_OK, JSON);
+            case "dependencies.mmd" ->
+                new WebEndpointResponse<>(model.dependencies().toMermaid(), WebEndpointResponse.STATUS_OK, TEXT);
             case "events" -> {
                 PageEvents open = events.getIfAvailable();
                 Object stream = open == null ? null : open.open(snapshot -> offered(known, snapshot));

@@ -69,6 +69,11 @@ final class MethodProtection implements BeanPostProcessor, SmartInitializingSing
         return bean;
     }
 
+    /** Returns the annotated methods of all beans that were checked so far. */
+    List<Protection.On> methods() {
+        return methods.values().stream().flatMap(List::stream).toList();
+    }
+
     private List<Protection.On> in(Class<?> type) {
         return methods.computeIfAbsent(type, each -> {
             CatchUpRule.checkLeaderOnly(each);

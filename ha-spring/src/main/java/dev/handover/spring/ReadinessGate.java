@@ -1,5 +1,9 @@
 package dev.handover.spring;
 
+import org.springframework.beans.factory.DisposableBean;
+import java.util.concurrent.TimeUnit;
+import dev.handover.continuity.Dependencies;
+import dev.handover.Registration;
 import dev.handover.GroupId;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupStatus;
@@ -24,12 +28,12 @@ import org.springframework.core.ResolvableType;
 /**
  * Delays {@link ReadinessState#ACCEPTING_TRAFFIC} until this instance has caught up with its groups for the first time.
  * It revokes that state after a replica has stopped itself because of a fault, and while this instance leads a group
- * but cannot commit anything.
+ * but cannot commit anything, and while a critical dependency is down.
  *
  * <p>The state does not change after a lost election, while the leader is unknown for a moment, or when a replica has
  * left the in-sync set. Such an instance still serves, through the leader.
  */
-final class ReadinessGate implements GenericApplicationListener {
+final class ReadinessGate implements GenericApplicationListener, DisposableBean {
     private static final Logger LOG = Loggers.of(ReadinessGate.class);
     /** Longest wait for catching up, which in effect is unlimited. */
     private static final Duration FOR_EVER = Duration.ofDays(365);
@@ -39,11 +43,17 @@ final class ReadinessGate implements GenericApplicationListener {
     private final boolean learner;
     private final ReentrantLock lock = new ReentrantLock();
     private volatile @Nullable List<ManagedLog> groups;
-    private boolean watching;
+    private volatile boolean watching;
     private volatile boolean caughtUp;
     private volatile boolean faulted;
     /** Groups that this instance leads without being able to commit. */
     private final Set<GroupId> stalled = ConcurrentHashMap.newKeySet();
+    /** Whether a critical dependency is down. */
+    private volatile boolean outage;
+
+    private volatile @Nullable Registration looks;
+    private volatile boolean closed;
+
     /** Whether everything else is ready for traffic. */
     private boolean wanted;
     /** Whether this gate refuses traffic at the moment. */
@@ -57,10 +67,10 @@ final class ReadinessGate implements GenericApplicationListener {
             ApplicationContext context,
             ApplicationAvailability availability,
             Supplier<List<ManagedLog>> logs,
-            HandoverProperties properties) {
+            boolean learner) {
         this.context = context;
         this.logs = logs;
-        learner = Boolean.TRUE.equals(properties.learner());
+        this.learner = learner;
         LOG.debug("Readiness is held back by groups; it is {} now", availability.getReadinessState());
     }
 
@@ -93,7 +103,7 @@ final class ReadinessGate implements GenericApplicationListener {
                 lock.unlock();
             }
         }
-        return caughtUp && !faulted && stalled.isEmpty();
+        return caughtUp && !faulted && !outage && stalled.isEmpty();
     }
 
     /**
@@ -104,7 +114,7 @@ final class ReadinessGate implements GenericApplicationListener {
         lock.lock();
         try {
             change.run();
-            boolean hold = wanted && (!caughtUp || faulted || !stalled.isEmpty());
+            boolean hold = wanted && (!caughtUp || faulted || outage || !stalled.isEmpty());
             if (hold != holding) {
                 holding = hold;
                 context.publishEvent(new AvailabilityChangeEvent<>(
@@ -125,9 +135,13 @@ final class ReadinessGate implements GenericApplicationListener {
     }
 
     private void watch() {
+        Dependencies dependencies = watching ? null : context.getBeanProvider(Dependencies.class).getIfUnique();
         List<ManagedLog> all;
         lock.lock();
         try {
+            if (!watching && !closed && dependencies != null) {
+                looks = Timers.SHARED.every(1, TimeUnit.SECONDS, () -> look(dependencies));
+            }
             List<ManagedLog> known = groups;
             all = watching || known == null ? List.of() : known;
             watching = true;
@@ -148,6 +162,22 @@ final class ReadinessGate implements GenericApplicationListener {
                             },
                             Timers.SHARED);
             all.forEach(log -> log.onStatus(status -> look(log, status)));
+        }
+    }
+
+    private void look(Dependencies dependencies) {
+        boolean now = dependencies.outage().isPresent(); // which logs the reason
+        if (now != outage && !closed) {
+            settle(() -> outage = now);
+        }
+    }
+
+    @Override
+    public void destroy() {
+        closed = true;
+        Registration running = looks;
+        if (running != null) {
+            running.close();
         }
     }
 

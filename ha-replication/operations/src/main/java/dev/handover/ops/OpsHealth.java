@@ -157,9 +157,14 @@ public final class OpsHealth {
     /**
      * Returns whether this node accepts commands and reads for the group, by itself or through the leader: it is in
      * sync or follows as a learner, and that was just confirmed. With null, all groups that it has joined are checked;
-     * there must be at least one, or an election.
+     * there must be at least one, or an election. In either case, no {@linkplain
+     * dev.handover.continuity.Dependencies#outage critical dependency} may be down.
      */
     public CompletableFuture<Answer> ready(@Nullable String name) {
+        String outage = node.continuity().dependencies().outage().orElse(null);
+        if (outage != null) {
+            return completedFuture(new Answer(false, outage));
+        }
         if (name != null) {
             ReplicatedLog log = log(name);
             return log == null ? unknown(name, names()) : ready(log);

@@ -1,5 +1,7 @@
 package dev.handover.ops;
 
+import java.util.Optional;
+import dev.handover.continuity.Dependencies;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.OutcomeUnknownException;
@@ -86,6 +88,9 @@ public final class OpsModel implements AutoCloseable {
     /** Node ids that are used twice, as of the last sample. Used only by the model's thread. */
     private Set<NodeId> duplicates = Set.of();
 
+    /** Whether a critical dependency was down at the last sample. Used only by the model's thread. */
+    private boolean outage;
+
     private OpsModel(HaNode node, Duration confirmTimeout, Duration reuse) {
         this.node = node;
         health = new OpsHealth(node, elections, confirmTimeout, reuse, System::nanoTime);
@@ -128,6 +133,11 @@ public final class OpsModel implements AutoCloseable {
         if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
             throw new IllegalArgumentException(name + " " + value + " is not between " + least + " and " + most);
         }
+    }
+
+    /** Returns the dependencies of the node's application, which the page shows and readiness follows. */
+    public Dependencies dependencies() {
+        return node.continuity().dependencies();
     }
 
     /** Returns the health checks for load balancers. */
@@ -186,14 +196,16 @@ public final class OpsModel implements AutoCloseable {
 
     /**
      * Shows the guards of a registry. Circuit breakers that are open become part of the {@linkplain HaNode#continuity
-     * incidents}. Closing the registration ends that.
+     * incidents}, and the guards become {@link #dependencies}. Closing the registration ends that.
      */
     public Registration guards(GuardRegistry registry) {
         Registration shown = items(OpsGuards.guards(registry));
+        Registration needed = dependencies().add(registry);
         OpsBreakers watched = new OpsBreakers(registry, node);
         breakers.add(watched);
         return () -> {
             shown.close();
+            needed.close();
             breakers.remove(watched);
             watched.end();
         };
@@ -242,6 +254,7 @@ public final class OpsModel implements AutoCloseable {
         node.duplicateNodes()
                 .forEach((id, detail) ->
                         shown.add(new OpsItem("node ids", id.value(), OpsLevel.BAD, "used twice", new TreeMap<>())));
+        shown.addAll(OpsDependencies.items(dependencies().list()));
         shown.addAll(OpsVoters.items(node));
         shown.add(OpsScore.item(node.score()));
         services.values().forEach(service -> shown.add(service.item()));
@@ -409,6 +422,22 @@ public final class OpsModel implements AutoCloseable {
         duplicates = Set.copyOf(now.keySet());
     }
 
+    /** Asks for critical dependencies that are down, which also starts their probes. */
+    private void reportOutage() {
+        Optional<String> now;
+        try {
+            now = dependencies().outage();
+        } catch (RuntimeException e) { // from a leadership of the application
+            LOG.warn("{}: the state of the dependencies is not available", node.id(), e);
+            return;
+        }
+        if (now.isPresent() != outage) {
+            outage = now.isPresent();
+            String text = now.map(reason -> "not ready: " + reason).orElse("nothing critical is known to be down");
+            timeline.add(Instant.now(), outage ? OpsLevel.BAD : OpsLevel.OK, "dependency", node.id().value(), text, null);
+        }
+    }
+
     private void tick() {
         long now = System.nanoTime();
         pauses.look(now);
@@ -422,6 +451,7 @@ public final class OpsModel implements AutoCloseable {
             }
         }
         breakers.forEach(OpsBreakers::look);
+        reportOutage();
         version.incrementAndGet();
         tell();
     }

@@ -14,6 +14,7 @@ import java.util.Base64;
  *
  * <ul>
  *   <li>{@code status.json}: {@link OpsSnapshot#toJson}.
+ *   <li>{@code dependencies.json} and {@code dependencies.mmd}, to which the page links: {@link OpsModel#dependencies}.
  *   <li>{@code events}: the same JSON as server-sent events. Without them, the page requests {@code status.json} every
  *       two seconds.
  *   <li>{@code POST actions/NAME}: a form with {@code subject}, {@code target} and {@code confirm}, and the header

@@ -1,0 +1,96 @@
+package dev.handover.continuity;
+
+import dev.handover.continuity.Dependency.Kind;
+import dev.handover.continuity.Dependency.State;
+import dev.handover.fencing.JdbcFence;
+import dev.handover.guard.EndpointGroup;
+import dev.handover.guard.Guard;
+import dev.handover.guard.GuardRegistry;
+import dev.handover.guard.ServiceStatus;
+import dev.handover.leadership.Leadership;
+import dev.handover.leadership.LeadershipSource;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * A dependency that the application has added.
+ *
+ * @param unlimited whether it has a guard without a time limit
+ */
+record Watched(
+        Kind kind, String name, boolean critical, boolean unlimited, Supplier<ServiceStatus> status, List<String> stops) {
+
+    static Watched of(Guard guard, List<String> stops) {
+        return new Watched(
+                Kind.GUARD, guard.name(), guard.isCritical(), isUnlimited(guard), guard::serviceStatus, stops);
+    }
+
+    static Watched of(EndpointGroup<?> group, List<String> stops) {
+        boolean unlimited = guards(group).stream().anyMatch(Watched::isUnlimited);
+        return new Watched(
+                Kind.ENDPOINT_GROUP, group.name(), group.isCritical(), unlimited, group::serviceStatus, stops);
+    }
+
+    static Watched of(JdbcFence fence, List<String> stops) {
+        return new Watched(Kind.DATABASE, fence.resource(), fence.isCritical(), false, fence::serviceStatus, stops);
+    }
+
+    static Watched of(String name, LeadershipSource election, List<String> stops) {
+        return new Watched(Kind.ELECTION, name, false, false, () -> status(election.current()), stops);
+    }
+
+    /** Returns the groups of a registry, and those of its guards that belong to no endpoint. */
+    static List<Watched> in(GuardRegistry registry) {
+        List<Watched> all = new ArrayList<>();
+        Set<Guard> ofEndpoints = new HashSet<>();
+        for (EndpointGroup<?> group : registry.endpointGroups()) {
+            all.add(of(group, List.of()));
+            ofEndpoints.addAll(guards(group));
+        }
+        registry.guards().stream()
+                .filter(guard -> !ofEndpoints.contains(guard))
+                .forEach(guard -> all.add(of(guard, List.of())));
+        return all;
+    }
+
+    private static List<Guard> guards(EndpointGroup<?> group) {
+        return group.endpoints().stream()
+                .flatMap(endpoint -> group.guard(endpoint.name()).stream())
+                .toList();
+    }
+
+    private static boolean isUnlimited(Guard guard) {
+        return guard.timeLimiter().isEmpty();
+    }
+
+    private static ServiceStatus status(Leadership known) {
+        if (known instanceof Leadership.Unsure unsure) {
+            return new ServiceStatus(ServiceStatus.State.DOWN, "no leader is known: " + unsure.reason());
+        }
+        if (known instanceof Leadership.Following following) {
+            return new ServiceStatus(ServiceStatus.State.UP, following.leader() + " leads");
+        }
+        return known instanceof Leadership.Leading leading && leading.isValid()
+                ? new ServiceStatus(ServiceStatus.State.UP, "this instance leads")
+                : new ServiceStatus(ServiceStatus.State.DOWN, "the leadership was not confirmed recently");
+    }
+
+    Dependency now() {
+        ServiceStatus found = status.get();
+        State state =
+                switch (found.state()) {
+                    case UP -> State.UP;
+                    case UNKNOWN -> State.UNKNOWN;
+                    case DEGRADED -> State.DEGRADED;
+                    case DOWN -> State.DOWN;
+                };
+        return new Dependency(kind, name, critical, state, found.detail(), stops);
+    }
+
+    Dependency declared() {
+        return new Dependency(kind, name, critical, State.UNKNOWN, "", stops);
+    }
+}

@@ -1,0 +1,96 @@
+package dev.handover.continuity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import dev.handover.Registration;
+import dev.handover.continuity.Dependency.Kind;
+import dev.handover.continuity.Dependency.State;
+import dev.handover.guard.EndpointGroup;
+import dev.handover.guard.Guard;
+import dev.handover.guard.GuardRegistry;
+import java.util.List;
+import java.util.Random;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+class DependenciesTest {
+    private static final String[] PIECES = {
+        "\"", "\\", "]", "<b>", "&lt;", "#35;", "%%{init}%%", "`", "*", "_", "$$", "fa:fa-x", "direction TB", "www.a.b",
+        "1. ", "- ", "end", "ü", "\uD83D\uDE00", ";", "-->", " ", "a"
+    };
+
+    private final Dependencies dependencies = Dependencies.withoutNode("a");
+
+    private static Guard down(Guard guard) {
+        guard.circuitBreaker().orElseThrow().transitionToForcedOpenState();
+        return guard;
+    }
+
+    @Test
+    void shouldReportAnOutageOnlyForWhatIsCritical() {
+        dependencies.add(down(Guard.named("ratings").build()));
+        assertThat(dependencies.outage()).isEmpty();
+
+        Registration added = dependencies.add(down(Guard.named("payments").critical().build()));
+        assertThat(dependencies.outage())
+                .contains("critical guard 'payments' is down: its circuit breaker was opened by hand");
+
+        added.close();
+        assertThat(dependencies.outage()).isEmpty();
+    }
+
+    @Test
+    void shouldShowEachDependencyOfARegistryOnce() {
+        GuardRegistry registry = GuardRegistry.create();
+        dependencies.add(registry);
+        dependencies.add(Kind.GUARD, "payments", "refunds");
+        dependencies.add(Kind.GUARD, "paymnets", "vouchers");
+        dependencies.add(down(Guard.named("payments").in(registry).build()), "checkout");
+        EndpointGroup.<String>named("stock").endpoint("a", "a").critical().in(registry).build();
+
+        assertThat(dependencies.list())
+                .extracting(Dependency::name, Dependency::critical, Dependency::state, Dependency::stops)
+                .containsExactly(
+                        tuple("payments", false, State.DOWN, List.of("checkout", "refunds")),
+                        tuple("paymnets", false, State.UNKNOWN, List.of("vouchers")),
+                        tuple("stock", true, State.UNKNOWN, List.of()));
+    }
+
+    @Test
+    void shouldRefuseTextsOfAWrongLength() {
+        assertThatThrownBy(() -> dependencies.add(Kind.LOG, "orders", " ")).hasMessageContaining("use 1 to 200");
+        assertThatThrownBy(() -> dependencies.add(Kind.LOG, "x".repeat(201))).hasMessageContaining("201 characters");
+    }
+
+    @Test
+    void shouldKeepAnyTextAsText() {
+        Random random = new Random(1);
+        for (int round = 0; round < 500; round++) {
+            StringBuilder text = new StringBuilder();
+            random.ints(4, 0, PIECES.length).forEach(piece -> text.append(PIECES[piece]));
+            Dependencies one = Dependencies.withoutNode("a");
+            one.add(Kind.GUARD, "two\nlines", text + "x");
+
+            Matcher label = Pattern.compile("(?m)^  f0\\(\\[\"([\\w .#;-]+)\"]\\)$").matcher(one.toMermaid());
+            assertThat(label.find()).as(one.toMermaid()).isTrue();
+            assertThat(label.group(1)).doesNotContain("direction ", "www.", "_", "--", ". ");
+            assertThat(decoded("#(\\d+);", 10, label.group(1))).isEqualTo(text + "x");
+            assertThat(one.toMermaid()).hasLineCount(7);
+
+            String json = one.toJson();
+            String stops = json.substring(json.indexOf("\"stops\":[\"") + 10, json.length() - "\"]}]}".length());
+            assertThat(json).matches("[ -~]*").doesNotContain("<", ">", "&");
+            assertThat(stops).matches("([^\"\\\\]|\\\\[\"\\\\u])*");
+            assertThat(decoded("\\\\u(\\p{XDigit}{4})", 16, stops).replaceAll("\\\\(.)", "$1")).isEqualTo(text + "x");
+        }
+    }
+
+    private static String decoded(String escape, int radix, String text) {
+        return Pattern.compile(escape)
+                .matcher(text)
+                .replaceAll(code -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), radix))));
+    }
+}
