@@ -8,7 +8,9 @@ import dev.handover.ReplicaId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -117,6 +119,19 @@ public interface ConfigurationStore extends AutoCloseable {
     /** Returns how messages for operators name this store. */
     default StoreDescription description() {
         return StoreDescription.ZOOKEEPER;
+    }
+
+    /** Returns the options with which {@code ha-admin} connects to this store, with its real addresses if possible. */
+    default String adminOptions() {
+        return description().option();
+    }
+
+    /**
+     * Returns the servers of which most must answer for this store to work: the name of each, with its host. The
+     * result is empty if they are not known, which is the default.
+     */
+    default CompletableFuture<SortedMap<String, String>> servers() {
+        return CompletableFuture.completedFuture(new TreeMap<>());
     }
 
     /** Returns the registry of nodes, over the same connection. It is closed with the store. */

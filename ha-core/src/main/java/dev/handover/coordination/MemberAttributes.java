@@ -14,6 +14,9 @@ import java.util.TreeMap;
 public final class MemberAttributes {
     /** Location of the node, such as a data centre or rack. */
     public static final String ZONE = "zone";
+
+    /** Name of the machine, if the node cannot know it: nodes in virtual machines on one host fail together. */
+    public static final String HOST = "host";
     /**
      * How much the node should lead, compared with the others: a whole number; the highest is preferred. {@code
      * priority.GROUP} sets it for one group.

@@ -12,6 +12,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** The files of a certificate, its private key and the trusted authorities, with the content that was read. */
 final class CertificateFiles {
@@ -66,6 +67,19 @@ final class CertificateFiles {
             }
         }
         return read;
+    }
+
+    /** Returns the names of the files with certificate and key. */
+    String own() {
+        return files.subList(0, files.size() - 1).stream()
+                .map(file -> file.toAbsolutePath().toString())
+                .distinct()
+                .collect(Collectors.joining(" and "));
+    }
+
+    /** Returns the file with the authorities, which is the last one. */
+    Path trusted() {
+        return files.get(files.size() - 1).toAbsolutePath();
     }
 
     Said said() {

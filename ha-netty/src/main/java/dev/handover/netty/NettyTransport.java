@@ -1,5 +1,6 @@
 package dev.handover.netty;
 
+import dev.handover.Expiring;
 import dev.handover.NodeId;
 import dev.handover.logging.Loggers;
 import dev.handover.netty.port.AcceptGuard;
@@ -48,7 +49,7 @@ import org.slf4j.Logger;
  * <p>Without {@link Builder#tls TLS}, every process that can reach the port is trusted: use it only in a trusted
  * network then.
  */
-public final class NettyTransport implements Transport {
+public final class NettyTransport implements Transport, Expiring {
     private static final Logger LOG = Loggers.of(NettyTransport.class);
     private static final int BACKLOG = 128;
     /**
@@ -236,6 +237,14 @@ public final class NettyTransport implements Transport {
     @Override
     public InetSocketAddress address() {
         return started().address();
+    }
+
+    /** Returns when the certificates end that new connections use; nothing without TLS, and before the start. */
+    @Override
+    public List<Expiry> expiries() {
+        Running now = running;
+        Tls current = now == null ? null : now.hub().tls();
+        return current == null ? List.of() : current.options().expiries("between the nodes");
     }
 
     @Override

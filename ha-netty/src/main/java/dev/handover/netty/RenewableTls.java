@@ -1,9 +1,11 @@
 package dev.handover.netty;
 
+import dev.handover.Expiring;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -15,7 +17,7 @@ import org.slf4j.Logger;
  * checked only against the trusted authorities; the port decides which names it accepts. It has one daemon thread,
  * {@code <port>-tls}. May be called from any thread.
  */
-public final class RenewableTls implements Supplier<SSLContext>, Renewable, AutoCloseable {
+public final class RenewableTls implements Supplier<SSLContext>, Renewable, Expiring, AutoCloseable {
     private static final Logger LOG = Loggers.of(RenewableTls.class);
 
     private record InUse(TlsOptions options, SSLContext context) {}
@@ -38,6 +40,12 @@ public final class RenewableTls implements Supplier<SSLContext>, Renewable, Auto
      */
     public static RenewableTls of(String port, TlsOptions options) throws IOException {
         return new RenewableTls(Objects.requireNonNull(port, "port"), options);
+    }
+
+    /** Returns when the certificates in use end. */
+    @Override
+    public List<Expiry> expiries() {
+        return inUse.options().expiries("of " + port);
     }
 
     private InUse checked(TlsOptions options) throws IOException {

@@ -1,5 +1,6 @@
 package dev.handover.netty;
 
+import dev.handover.Expiring.Expiry;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -11,6 +12,7 @@ import java.security.KeyStore;
 import java.security.Principal;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -161,6 +163,31 @@ public final class TlsOptions {
                     "interval " + interval + " is not in " + LEAST_INTERVAL + ".." + MOST_INTERVAL);
         }
         return new TlsOptions(key, own, trusted, check, files, interval);
+    }
+
+    /**
+     * Returns when the own certificate and its authorities end.
+     *
+     * @param use for what they are used, such as {@code between the nodes}
+     */
+    List<Expiry> expiries(String use) {
+        if (files == null) {
+            String remedy = "renew it where it comes from: update the SSL bundle, or call renew(TlsOptions)";
+            return own == null ? List.of() : List.of(Expiry.of("certificate " + use, own, remedy));
+        }
+        CertificateFiles.Said said = files.said();
+        List<Expiry> all = new ArrayList<>();
+        all.add(Expiry.of(
+                "certificate " + use,
+                said.chain().get(0),
+                "replace " + files.own() + " with a new certificate and key; no restart is needed"));
+        all.addAll(Expiry.ofIssuers(
+                "authority " + use,
+                said.chain(),
+                said.authorities(),
+                "add a new authority to " + files.trusted() + " on all nodes, then replace " + files.own()
+                        + " with a certificate that it has signed"));
+        return all;
     }
 
     Duration checkFilesEvery() {

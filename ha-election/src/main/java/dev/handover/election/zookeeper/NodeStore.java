@@ -1,6 +1,7 @@
 package dev.handover.election.zookeeper;
 
 import dev.handover.Configuration;
+import dev.handover.Expiring;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Registration;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,7 +32,7 @@ import java.util.function.Supplier;
  * The store as one node uses it. Nodes may share a session. When a node closes this object, only its own watches and
  * announcements end.
  */
-final class NodeStore implements ConfigurationStore, Membership, RecordStore {
+final class NodeStore implements ConfigurationStore, Membership, RecordStore, Expiring {
     private static final String CLOSED = "the store is closed";
 
     private final ZooKeeperConfigurationStore store;
@@ -125,6 +127,21 @@ final class NodeStore implements ConfigurationStore, Membership, RecordStore {
     @Override
     public boolean keepsSpare() {
         return true;
+    }
+
+    @Override
+    public String adminOptions() {
+        return store.adminOptions();
+    }
+
+    @Override
+    public CompletableFuture<SortedMap<String, String>> servers() {
+        return unlessClosed(store::servers);
+    }
+
+    @Override
+    public List<Expiry> expiries() {
+        return store.expiries();
     }
 
     @Override

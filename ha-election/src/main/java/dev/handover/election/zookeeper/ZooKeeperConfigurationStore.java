@@ -1,6 +1,7 @@
 package dev.handover.election.zookeeper;
 
 import dev.handover.Configuration;
+import dev.handover.Expiring;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Registration;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -52,12 +54,15 @@ import org.slf4j.Logger;
  * called, on threads of the store. A callback that blocks, throws or is interrupted delays only the next calls of its
  * own listener, unless sixteen callbacks block at the same time.
  */
-public final class ZooKeeperConfigurationStore implements ConfigurationStore {
+public final class ZooKeeperConfigurationStore implements ConfigurationStore, Expiring {
     private static final Logger LOG = Loggers.of(ZooKeeperConfigurationStore.class);
     private static final long READ_AFTER_MILLIS = 30;
 
     private final Session session;
     private final Paths paths;
+    private final String connectString;
+    private final String cluster;
+    private final @Nullable ZooKeeperTls tls;
     private final UUID instance = UUID.randomUUID();
     private final ZooKeeperMembership membership;
     private final ZooKeeperRecords records;
@@ -66,6 +71,9 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore {
     private volatile CompletableFuture<Boolean> tidying = CompletableFuture.completedFuture(false);
 
     private ZooKeeperConfigurationStore(Builder builder, String connectString) {
+        this.connectString = connectString;
+        cluster = builder.cluster;
+        tls = builder.tls;
         session = new Session(
                 connectString,
                 builder.sessionTimeout,
@@ -232,6 +240,21 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore {
     @Override
     public boolean keepsSpare() {
         return true;
+    }
+
+    @Override
+    public String adminOptions() {
+        return "--zookeeper " + connectString + (cluster.equals("handover") ? "" : " --cluster " + cluster);
+    }
+
+    @Override
+    public CompletableFuture<SortedMap<String, String>> servers() {
+        return theirs(EnsembleList.read(session, connectString));
+    }
+
+    @Override
+    public List<Expiry> expiries() {
+        return tls == null ? List.of() : tls.expiries();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.handover.netty.ops;
 
+import dev.handover.Expiring;
 import dev.handover.Registration;
 import dev.handover.netty.TlsOptions;
 import dev.handover.netty.port.AcceptGuard;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -54,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The server has a daemon thread, another one while metrics are scraped, and one that renews certificates with TLS.
  * Connections, requests, their sizes and their durations are limited. Closing the server does not close the model.
  */
-public final class OpsServer implements AutoCloseable {
+public final class OpsServer implements Expiring, AutoCloseable {
     private static final int MAX_LINE_BYTES = 4096;
     private static final int MAX_HEADER_BYTES = 8192;
     private static final int MAX_BODY_BYTES = 4096;
@@ -127,6 +129,12 @@ public final class OpsServer implements AutoCloseable {
      */
     public void renew(TlsOptions options) throws IOException {
         tls.renew(options);
+    }
+
+    /** Returns when the certificates of this port end. {@code Profiles.expiring} makes that a risk of a node. */
+    @Override
+    public List<Expiry> expiries() {
+        return tls.expiries();
     }
 
     /** Closes the port and all connections, and ends the threads. Closing twice has no effect. */

@@ -1,5 +1,6 @@
 package dev.handover.netty.ops;
 
+import dev.handover.Expiring;
 import dev.handover.logging.Loggers;
 import dev.handover.netty.RenewableTls;
 import dev.handover.netty.TlsOptions;
@@ -11,6 +12,7 @@ import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
@@ -51,6 +53,10 @@ final class OpsTls implements AutoCloseable {
     /** Returns the first handler of a connection. */
     ChannelHandler first() {
         return new OpsFirstBytes(this);
+    }
+
+    List<Expiring.Expiry> expiries() {
+        return tls == null ? List.of() : tls.expiries();
     }
 
     boolean isOn() {

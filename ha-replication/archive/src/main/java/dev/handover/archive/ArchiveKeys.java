@@ -80,6 +80,11 @@ public final class ArchiveKeys {
         return new SecretKeySpec(bytes, "HmacSHA256");
     }
 
+    /** Returns whether new objects are encrypted. */
+    public boolean encrypts() {
+        return !keys.isEmpty();
+    }
+
     /** Returns the name of the key that encrypts new objects; empty if there is none. */
     String newest() {
         return keys.isEmpty() ? "" : keys.keySet().iterator().next();

@@ -276,6 +276,11 @@ public final class FileArchiveStore implements ArchiveStore {
 
     /** Returns the location, as {@link ArchiveStores#open} takes it. */
     @Override
+    public String location() {
+        return "file:" + root.toAbsolutePath();
+    }
+
+    @Override
     public String toString() {
         return "file:" + root;
     }

@@ -1,6 +1,7 @@
 package dev.handover.continuity;
 
 import dev.handover.GroupId;
+import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordStore;
 import dev.handover.evidence.ChainCheck;
 import dev.handover.evidence.Checkpoint;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records which failures the application has survived, how fast, with what loss, and when last.
@@ -70,6 +72,8 @@ public final class Continuity {
             throw new IllegalStateException("dependencies are known to nodes; ask one of them");
         }
 
+        Profiles profiles();
+
         /** Returns whether the clocks of the connected nodes agree. */
         default ClockCheck clocks() {
             return ClockCheck.GOOD;
@@ -77,7 +81,15 @@ public final class Continuity {
     }
 
     /** The records of a cluster, read once. */
-    private record Read(Book book, Notes notes, DrillState drilled) implements Records {
+    private record Read(Book book, Notes notes, DrillState drilled, @Nullable Profiles read) implements Records {
+        @Override
+        public Profiles profiles() {
+            if (read == null) {
+                throw new IllegalStateException("profiles and risks were not read; use Continuity.readAll");
+            }
+            return read;
+        }
+
         @Override
         public Optional<Book> knownBook() {
             return Optional.of(book);
@@ -137,14 +149,28 @@ public final class Continuity {
      *     {@link IllegalArgumentException} if a later release wrote the records in another format
      */
     public static CompletableFuture<Continuity> read(RecordStore records) {
+        return read(records, null);
+    }
+
+    /**
+     * Reads the same as {@link #read}, and also what {@link #risks} and {@link #profiles} need.
+     *
+     * @return fails as {@link #read}
+     */
+    public static CompletableFuture<Continuity> readAll(ConfigurationStore store) {
+        return ClusterReader.read(store).thenCompose(facts -> read(store.records(), Profiles.of(facts)));
+    }
+
+    private static CompletableFuture<Continuity> read(RecordStore records, @Nullable Profiles profiles) {
         CompletableFuture<DrillState> drilled = records.read(DrillState.RECORD)
                 .thenApply(found ->
                         found.map(record -> DrillState.decode(record.content())).orElse(DrillState.NONE));
         return SharedRecord.read(records, FailoverRecorder.RECORD, Book.format(System.currentTimeMillis()))
                 .thenCombine(
                         SharedRecord.read(records, Notes.RECORD, Notes.STORED),
-                        (book, notes) -> new Read(book, notes, DrillState.NONE))
-                .thenCombine(drilled, (read, state) -> new Continuity(new Read(read.book(), read.notes(), state)));
+                        (book, notes) -> new Read(book, notes, DrillState.NONE, null))
+                .thenCombine(
+                        drilled, (read, state) -> new Continuity(new Read(read.book(), read.notes(), state, profiles)));
     }
 
     /**
@@ -199,6 +225,34 @@ public final class Continuity {
         return records.knownBook()
                 .map(found -> Proofs.table(found, other, Instant.now()))
                 .orElse(List.of());
+    }
+
+    /**
+     * Returns what would hurt if something failed now, in the whole cluster, the worst first ({@code docs/risks.md}).
+     * A node reads the profiles of the others for it, and waits up to 5 s. If the store does not answer, that is a risk,
+     * and the profiles that were read last are used.
+     *
+     * @throws IllegalStateException as {@link #proofs()}, and after {@link #read} instead of {@link #readAll}
+     */
+    public List<Risk> risks() {
+        return records.profiles().presentRisks(proofs());
+    }
+
+    /**
+     * Returns the same as {@link #risks()} without waiting, for pages and gauges. A call begins to read the profiles
+     * again if that was more than ten seconds ago. Empty before the first read, and if nothing is recorded.
+     */
+    public Optional<List<Risk>> knownRisks() {
+        return records.profiles().knownRisks(knownProofs());
+    }
+
+    /**
+     * Returns what the nodes publish about themselves, and the way to add to it.
+     *
+     * @throws IllegalStateException after {@link #read} instead of {@link #readAll}
+     */
+    public Profiles profiles() {
+        return records.profiles();
     }
 
     /**

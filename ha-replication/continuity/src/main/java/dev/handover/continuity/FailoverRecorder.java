@@ -57,6 +57,8 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
     private final SharedRecord<Book> book;
     private final Incidents incidents;
     private final NodeClocks clocks;
+    private final NodeProfiles ownProfile;
+    private final Profiles profiles;
     private final Dependencies dependencies;
     private volatile Evidence evidence = new Evidence(EvidenceScope.of("default"));
     private volatile @Nullable RecordStore records;
@@ -77,6 +79,8 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         book = new SharedRecord<>(self, RECORD, Book.format(System.currentTimeMillis()), () -> look.in(0));
         incidents = new Incidents(self, targets, peers);
         clocks = new NodeClocks(self, peers);
+        ownProfile = new NodeProfiles(self);
+        profiles = new Profiles(ownProfile);
         dependencies = Dependencies.of(self);
     }
 
@@ -128,6 +132,14 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         }
     }
 
+    /** Publishes the profile of this node. Call it after {@link #start}. Has no effect if nothing is recorded. */
+    public void profileWith(ProfileHost host) {
+        RecordStore store = records;
+        if (store != null && !closed) {
+            ownProfile.start(host, store);
+        }
+    }
+
     /** Interrupts the drills, because the node begins to close. */
     public void endDrills() {
         Drills running = drills;
@@ -141,6 +153,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         closed = true;
         book.off(reason);
         incidents.off(reason);
+        ownProfile.off(reason);
     }
 
     /** Observes what happens to the groups. */
@@ -378,6 +391,11 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         }
 
         @Override
+        public Profiles profiles() {
+            return profiles;
+        }
+
+        @Override
         public ClockCheck clocks() {
             return clocks.known();
         }
@@ -426,6 +444,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         book.close();
         incidents.close();
         clocks.close();
+        ownProfile.close();
         reads.close();
     }
 }

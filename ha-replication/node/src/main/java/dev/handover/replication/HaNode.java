@@ -593,6 +593,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
             DrilledNode drilled = new DrilledNode(started, drills.settle(), exit);
             runtime.events().subscribe(drilled);
             runtime.recorder().drillWith(drilled, drills);
+            runtime.recorder().profileWith(new ProfiledNode(runtime, directory, onDisk.reserveBytes()));
             return started;
         }
 

@@ -7,6 +7,7 @@ import dev.handover.continuity.Failure;
 import dev.handover.continuity.GroupFigures;
 import dev.handover.continuity.Incident;
 import dev.handover.continuity.Proof;
+import dev.handover.continuity.Risk;
 import dev.handover.continuity.SwitchFigures;
 import dev.handover.continuity.Trouble;
 import java.math.BigDecimal;
@@ -24,12 +25,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Shows which failures the application has survived, recent incidents, and how often groups were interrupted. */
+/** Shows the risks, which failures the application has survived, recent incidents, and interruptions of groups. */
 final class OpsContinuity {
     private static final double NANOS_PER_MILLI = 1e6;
     private static final int MAX_INCIDENTS = 10;
     private static final int MAX_GROUPS = 50;
     private static final int MAX_CLUES = 5;
+    private static final int MAX_RISKS = 30;
     private static final DateTimeFormatter MINUTE = DateTimeFormatter.ofPattern(
                     "uuuu-MM-dd HH:mm:ss 'UTC'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
@@ -47,6 +49,7 @@ final class OpsContinuity {
         if (clocks != null) {
             items.add(new OpsItem("clocks", "whole cluster", OpsLevel.WARN, "differ", new TreeMap<>(), clocks));
         }
+        continuity.knownRisks().ifPresent(risks -> items.addAll(items(risks)));
         continuity.knownProofs().forEach(proof -> items.add(item(proof)));
         Instant now = Instant.now();
         continuity.knownIncidents().stream().limit(MAX_INCIDENTS).forEach(incident -> items.add(item(incident, now)));
@@ -56,6 +59,36 @@ final class OpsContinuity {
                 .forEach(group -> items.add(item(group)));
         continuity.knownSwitches().forEach(service -> items.add(item(service)));
         return items;
+    }
+
+    private static List<OpsItem> items(List<Risk> risks) {
+        List<OpsItem> items = new ArrayList<>();
+        risks.stream().limit(MAX_RISKS).forEach(risk -> items.add(item(risk)));
+        if (risks.isEmpty()) {
+            items.add(new OpsItem("risks", "whole cluster", OpsLevel.OK, "none", new TreeMap<>()));
+        } else if (risks.size() > MAX_RISKS) {
+            String more = risks.size() - MAX_RISKS + " more";
+            items.add(
+                    new OpsItem("risks", "whole cluster", OpsLevel.WARN, more, new TreeMap<>(), "see ha-admin risks"));
+        }
+        return items;
+    }
+
+    private static OpsItem item(Risk risk) {
+        OpsLevel level =
+                switch (risk.severity()) {
+                    case CRITICAL -> OpsLevel.BAD;
+                    case WARNING -> OpsLevel.WARN;
+                    case NOTICE -> OpsLevel.OK;
+                };
+        return new OpsItem(
+                "risks",
+                risk.kind().title() + ", " + risk.subject(),
+                level,
+                risk.severity().id(),
+                new TreeMap<>(),
+                risk.problem() + "\nremedy: " + risk.remedy()
+                        + (risk.since() == null ? "" : "\nsince " + MINUTE.format(risk.since())));
     }
 
     static OpsItem item(Proof proof) {

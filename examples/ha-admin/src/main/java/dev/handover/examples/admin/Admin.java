@@ -94,6 +94,11 @@ final class Admin {
                 return ProofsCommand.run(store, output);
             }
         }
+        if (name.equals("risks")) {
+            try (ConfigurationStore store = Store.connect(arguments)) {
+                return RisksCommand.run(store, output);
+            }
+        }
         if (name.equals("evidence export") && !more.isEmpty()) {
             return new EvidenceCommands(arguments, output).export(more);
         } else if (name.equals("evidence export")) {

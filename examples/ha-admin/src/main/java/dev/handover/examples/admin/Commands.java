@@ -84,6 +84,12 @@ final class Commands {
                             + " whether the records were changed.",
                     CLUSTER),
             new Command(
+                    "risks",
+                    "what would hurt if something failed now, the worst first, each with its remedy",
+                    "Asks the configuration store only, where each node publishes a profile of itself. Exit code 4 says that"
+                            + " there is a critical risk or a warning, or that no node runs; notices alone give 0.",
+                    CLUSTER),
+            new Command(
                     "evidence export",
                     "writes the records of failovers and drills to stdout",
                     "Asks the configuration store only, or reads a file. Writes one JSON object in each line, in the form that 'evidence verify' checks.",

@@ -14,7 +14,7 @@ enum ExitCode {
             "answered, with problems: 'status' has found a group that is not served as it should be, or no group at"
                     + " all; 'drain' has left groups on the node; 'evidence verify' has found a record that is not as it was"
                     + " written; 'archive verify' has found damage, or a key is missing or wrong; 'drill' was not passed or, with --dry-run, would be refused; 'drills status' has"
-                    + " found that none may begin now");
+                    + " found that none may begin now; 'risks' has found a critical risk or a warning");
 
     private final int number;
     private final String meaning;

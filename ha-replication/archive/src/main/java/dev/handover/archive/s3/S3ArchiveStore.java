@@ -41,10 +41,12 @@ public final class S3ArchiveStore implements ArchiveStore {
     private final S3Client client;
     private final S3Bucket bucket;
     private final String prefix;
+    private final String location;
     private final S3Upload uploads;
 
-    private S3ArchiveStore(S3Client client, String bucket, String prefix) {
+    private S3ArchiveStore(S3Client client, String bucket, String prefix, String location) {
         this.client = client;
+        this.location = location;
         this.bucket = new S3Bucket(client, bucket);
         this.prefix = prefix;
         uploads = new S3Upload(this.bucket);
@@ -57,7 +59,10 @@ public final class S3ArchiveStore implements ArchiveStore {
      */
     public static S3ArchiveStore of(S3Client client, String bucket, String prefix) {
         return new S3ArchiveStore(
-                Objects.requireNonNull(client, "client"), Objects.requireNonNull(bucket, "bucket"), prefix);
+                Objects.requireNonNull(client, "client"),
+                Objects.requireNonNull(bucket, "bucket"),
+                prefix,
+                "s3://" + bucket + "/" + prefix);
     }
 
     /**
@@ -87,7 +92,7 @@ public final class S3ArchiveStore implements ArchiveStore {
             }
         }
         try {
-            return new S3ArchiveStore(builder.build(), location.bucket(), location.prefix());
+            return new S3ArchiveStore(builder.build(), location.bucket(), location.prefix(), location.url());
         } catch (SdkException e) {
             throw new IOException(
                     "the archive's store " + location + " cannot be opened: " + e.getMessage()
@@ -198,6 +203,11 @@ public final class S3ArchiveStore implements ArchiveStore {
     @Override
     public void close() {
         client.close();
+    }
+
+    @Override
+    public String location() {
+        return location;
     }
 
     @Override

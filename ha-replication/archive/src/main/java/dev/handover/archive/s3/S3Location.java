@@ -2,6 +2,8 @@ package dev.handover.archive.s3;
 
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -92,6 +94,26 @@ record S3Location(String bucket, String prefix, @Nullable String region, @Nullab
     private static String prefix(@Nullable String path) {
         String prefix = path == null ? "" : path.replaceAll("^/+|/+$", "");
         return prefix.isEmpty() ? "" : prefix + "/";
+    }
+
+    /** Returns the location as {@link #parse} reads it, without a user and a password that it may have had. */
+    String url() {
+        List<String> options = new ArrayList<>();
+        if (region != null) {
+            options.add("region=" + region);
+        }
+        if (endpoint != null) {
+            options.add("endpoint=" + endpoint.getScheme() + "://" + endpoint.getHost()
+                    + (endpoint.getPort() < 0 ? "" : ":" + endpoint.getPort()) + endpoint.getRawPath());
+        }
+        if (isPathStyle != (endpoint != null && isPathStyle(endpoint.getHost()))) {
+            options.add("path-style=" + isPathStyle);
+        }
+        String path = URLEncoder.encode(prefix, StandardCharsets.UTF_8)
+                .replace("%2F", "/")
+                .replace("+", "%20");
+        return "s3://" + bucket.substring(bucket.lastIndexOf('@') + 1) + "/" + path
+                + (options.isEmpty() ? "" : "?" + String.join("&", options));
     }
 
     @Override

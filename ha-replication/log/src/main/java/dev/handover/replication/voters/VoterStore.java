@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -332,6 +333,13 @@ public final class VoterStore implements ConfigurationStore {
     @Override
     public StoreDescription description() {
         return new StoreDescription("the voters", true, setting.option(self, members.address()));
+    }
+
+    @Override
+    public CompletableFuture<SortedMap<String, String>> servers() {
+        SortedMap<String, String> hosts = new TreeMap<>();
+        setting.addresses().forEach((voter, address) -> hosts.put(voter.value(), address.getHostString()));
+        return CompletableFuture.completedFuture(hosts);
     }
 
     @Override

@@ -1,0 +1,84 @@
+package dev.handover.continuity;
+
+import dev.handover.NodeId;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Predicts when the disk of a data directory is full. Pure, and for one thread at a time.
+ *
+ * <p>Six hours cannot tell a trend from the rising part of a daily cycle. They count only if the disk would be full
+ * before the cycle ends. Growth through more than a whole day counts for a month ahead.
+ */
+final class DiskTrend {
+    private static final int DAY = 24;
+    private static final int WEEK = 7 * DAY;
+    private static final int MONTH = 30 * DAY;
+
+    private final NodeId node;
+    private final String directory;
+    private final long reserveBytes;
+    /** The free space with a negative sign, so that it rises as the disk fills. */
+    private final Floors used = new Floors(Duration.ofHours(1), 8 * DAY);
+
+    private final Floors free = new Floors(Duration.ofHours(1), 1);
+
+    /** @param reserveBytes free space at which the disk counts as full */
+    DiskTrend(NodeId node, String directory, long reserveBytes) {
+        this.node = node;
+        this.directory = directory;
+        this.reserveBytes = reserveBytes;
+    }
+
+    /** Adds a sample and returns the risk. Its text changes once an hour, and when space was freed. */
+    Optional<Risk> sample(long millis, long freeBytes) {
+        used.add(millis, -freeBytes);
+        free.add(millis, freeBytes);
+        if (freeBytes <= reserveBytes) {
+            return Optional.of(risk(
+                    Risk.Severity.CRITICAL,
+                    "the disk has less free space than the reserve of " + RiskWords.bytes(reserveBytes)
+                            + ". As a leader, the node refuses commands when its log needs another file",
+                    "free space"));
+        }
+        long most = -used.last().orElse(-freeBytes);
+        double room = (freeBytes > most
+                ? coarse(freeBytes - reserveBytes)
+                : free.last().orElse(most) - reserveBytes);
+        return Growth.steady(used.rises(1, 7), 6)
+                .filter(growth -> room / growth.slow() <= DAY)
+                .or(() -> Growth.steady(used.rises(4, 8), 7).filter(growth -> growth.hoursFor(room) <= MONTH))
+                .or(() -> Growth.onTheWhole(used.rises(DAY, 8), 3).filter(growth -> growth.hoursFor(room) <= MONTH))
+                .map(growth -> risk(
+                        growth.hoursFor(room) <= WEEK ? Risk.Severity.CRITICAL : Risk.Severity.WARNING,
+                        "the disk is full in " + growth.timeFor(room) + ": " + RiskWords.bytes(Math.max(0, room))
+                                + " are left, and it fills by " + RiskWords.bytes(growth.usual() * DAY)
+                                + " a day. The node then refuses commands or stops",
+                        "free " + RiskWords.bytes(growth.fast() * (MONTH + WEEK) - room) + " or more"));
+    }
+
+    /** Rounds down by up to an eighth, so that the text does not change with each sample. */
+    private static long coarse(long bytes) {
+        long step = Math.max(1, Long.highestOneBit(bytes) / 8);
+        return bytes / step * step;
+    }
+
+    private Risk risk(Risk.Severity severity, String problem, String remedy) {
+        return new Risk(
+                Risk.Kind.DISK_FILLS,
+                severity,
+                "node " + node + ", " + directory,
+                problem,
+                remedy + " on that disk, or enlarge it. 'du -xh -d 1 " + directory
+                        + "' shows what the groups take; handover.snapshot-size limits their logs");
+    }
+
+    /** Returns the history, which changes once an hour. */
+    String stored() {
+        return used.stored();
+    }
+
+    void restore(String history) {
+        used.restore(history);
+    }
+}

@@ -1,0 +1,173 @@
+package dev.handover.continuity;
+
+import dev.handover.NodeId;
+import dev.handover.coordination.RecordStore;
+import dev.handover.logging.Loggers;
+import dev.handover.timing.Timers;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Keeps the profile of a node up to date in the configuration store, and reads those of the others when they are asked
+ * for. Without changes and questions, it writes and reads once an hour. Any thread.
+ */
+final class NodeProfiles implements Profiles.Source, AutoCloseable {
+    private static final Logger LOG = Loggers.of(NodeProfiles.class);
+    private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long TICK_NANOS = 2 * SECOND_NANOS;
+    private static final long LOOK_NANOS = 10 * SECOND_NANOS;
+    private static final long PATIENCE_SECONDS = 5;
+
+    private final NodeId self;
+    private final Contributions contributions;
+    private final Soon tick = new Soon(this::tick);
+    private final Object looking = new Object();
+    private final AtomicReference<@Nullable CompletableFuture<?>> nextLook = new AtomicReference<>();
+    private volatile @Nullable Started started;
+    private volatile @Nullable Profile own;
+    private volatile boolean changed = true;
+    private volatile long lookedNanos;
+    private volatile String unusable = "the node is starting";
+
+    private record Started(ProfileHost host, ProfileMaker maker, ProfileRecord record, ClusterView view) {}
+
+    NodeProfiles(NodeId self) {
+        this.self = self;
+        contributions = new Contributions(self);
+    }
+
+    /** Begins to publish. The first profile is made a second later, when the node has usually joined its groups. */
+    void start(ProfileHost host, RecordStore records) {
+        ProfileMaker maker = new ProfileMaker(host, contributions);
+        ClusterView view = new ClusterView(host, () -> own);
+        ProfileRecord record = new ProfileRecord(self, records, former -> {
+            view.continueFrom(former);
+            Timers.SHARED.execute(
+                    () -> { // not on the store's thread, because a supplier may hold the lock
+                        synchronized (looking) {
+                            maker.continueFrom(former);
+                        }
+                    });
+        });
+        contributions.expiring(host);
+        contributions.part(VersionRisks.SINCE, view::mixedSince);
+        started = new Started(host, maker, record, view);
+        record.read();
+        tick.in(SECOND_NANOS);
+    }
+
+    /** Switches the profiles off, for the given reason. */
+    void off(String reason) {
+        unusable = reason;
+    }
+
+    @Override
+    public Contributions contributions() {
+        return contributions;
+    }
+
+    @Override
+    public void changed() {
+        changed = true;
+        if (started != null) {
+            tick.in(SECOND_NANOS);
+        }
+    }
+
+    private void tick() {
+        Started now = started;
+        if (now == null) {
+            return;
+        }
+        try {
+            if (changed || System.nanoTime() - lookedNanos >= LOOK_NANOS) {
+                look(now);
+                now.view().readHourly();
+            } else {
+                publish(now);
+            }
+        } finally {
+            tick.in(TICK_NANOS); // not before, so that a supplier that hangs holds one thread only
+        }
+    }
+
+    private void look(Started now) {
+        changed = false;
+        lookedNanos = System.nanoTime();
+        synchronized (looking) {
+            own = now.maker().make();
+        }
+        publish(now);
+    }
+
+    /** Looks on another thread. Callers share a look that has not begun, so that few threads wait for a supplier. */
+    private CompletableFuture<?> lookSoon(Started now) {
+        CompletableFuture<@Nullable Void> looked = new CompletableFuture<>();
+        CompletableFuture<?> planned = nextLook.compareAndExchange(null, looked);
+        if (planned != null) {
+            return planned;
+        }
+        return looked.completeAsync(
+                () -> {
+                    synchronized (looking) {
+                        nextLook.set(null);
+                        look(now);
+                    }
+                    return null;
+                },
+                Timers.SHARED);
+    }
+
+    private void publish(Started now) {
+        Profile profile = own;
+        if (profile != null && started != null && now.host().isRegistered()) {
+            now.record().offer(profile);
+        }
+    }
+
+    @Override
+    public ClusterFacts facts() {
+        Started now = started;
+        if (now == null) {
+            throw new IllegalStateException("[" + self + "] there are no profiles: " + unusable);
+        }
+        CompletableFuture<?> read = now.view().read();
+        CompletableFuture<?> looked = lookSoon(now);
+        try {
+            CompletableFuture.allOf(read, looked).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        } catch (TimeoutException e) {
+            if (!read.isDone()) {
+                now.view().failed("no answer within " + PATIENCE_SECONDS + " s");
+            } else {
+                LOG.warn("[{}] its profile is out of date: a supplier or the disk has not answered in time", self);
+            }
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("[" + self + "] cannot make its profile: " + e.getCause(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("[" + self + "] interrupted while the profiles were read", e);
+        }
+        return now.view().present();
+    }
+
+    @Override
+    public Optional<ClusterFacts> knownFacts() {
+        Started now = started;
+        return now == null ? Optional.empty() : now.view().known();
+    }
+
+    @Override
+    public void close() {
+        if (started != null) {
+            unusable = "the node is closed";
+            started = null;
+        }
+        tick.close();
+    }
+}
