@@ -99,6 +99,11 @@ final class Admin {
                 return RisksCommand.run(store, output);
             }
         }
+        if (name.equals("plan")) {
+            try (ConfigurationStore store = Store.connect(arguments)) {
+                return PlanCommand.run(arguments, store, output);
+            }
+        }
         if (name.equals("evidence export") && !more.isEmpty()) {
             return new EvidenceCommands(arguments, output).export(more);
         } else if (name.equals("evidence export")) {

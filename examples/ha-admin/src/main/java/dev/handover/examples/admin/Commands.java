@@ -90,6 +90,21 @@ final class Commands {
                             + " there is a critical risk or a warning, or that no node runs; notices alone give 0.",
                     CLUSTER),
             new Command(
+                    "plan",
+                    "writes the recovery plan of the cluster to stdout, in Markdown",
+                    "What runs where, what each failure does, and the commands of each recovery with the names and"
+                            + " places of this cluster. Asks the configuration store only. Keep the plan outside the"
+                            + " cluster.",
+                    all(
+                            List.of(
+                                    of(
+                                            "--start",
+                                            "COMMAND",
+                                            "starts the application on a host; copied into the plan, with the id of"
+                                                    + " each node in place of {node}"),
+                                    of("--stop", "COMMAND", "stops it, in the same way")),
+                            CLUSTER)),
+            new Command(
                     "evidence export",
                     "writes the records of failovers and drills to stdout",
                     "Asks the configuration store only, or reads a file. Writes one JSON object in each line, in the form that 'evidence verify' checks.",

@@ -74,21 +74,22 @@ final class Nodes implements Closeable {
         }
     }
 
+    /** Returns the nodes that run. */
+    static List<Member> announced(ConfigurationStore store) throws IOException {
+        Store.answer(store.groups(), store); // reports why the store refuses, whereas a watch would only wait
+        CompletableFuture<List<Member>> first = new CompletableFuture<>();
+        Registration watch = store.membership().watch(first::complete);
+        try {
+            return Store.answer(first, store);
+        } finally {
+            watch.close();
+        }
+    }
+
     /** The settings for connections to the nodes. */
     record Access(ConfigurationStore store, String cluster, Security security) {
         Nodes connect() throws IOException {
-            return new Nodes(this, announced());
-        }
-
-        private List<Member> announced() throws IOException {
-            Store.answer(store.groups(), store); // reports why the store refuses, whereas a watch would only wait
-            CompletableFuture<List<Member>> first = new CompletableFuture<>();
-            Registration watch = store.membership().watch(first::complete);
-            try {
-                return Store.answer(first, store);
-            } finally {
-                watch.close();
-            }
+            return new Nodes(this, announced(store));
         }
     }
 

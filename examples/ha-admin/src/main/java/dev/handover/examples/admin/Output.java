@@ -62,6 +62,15 @@ final class Output {
         out.println(json ? new Answer().with(name, text).json() : text);
     }
 
+    /**
+     * Prints a document that is usually written to a file.
+     *
+     * @throws UncheckedIOException if it was not written completely
+     */
+    void document(String name, String text) {
+        part(json ? new Answer().with(name, text).json() : text);
+    }
+
     /** Prints a remark for people. */
     void say(String remark) {
         err.println(Text.visible(remark));

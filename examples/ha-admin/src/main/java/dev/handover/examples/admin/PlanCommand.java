@@ -1,0 +1,125 @@
+package dev.handover.examples.admin;
+
+import dev.handover.Configuration;
+import dev.handover.GroupId;
+import dev.handover.NodeId;
+import dev.handover.continuity.Continuity;
+import dev.handover.continuity.Profile;
+import dev.handover.coordination.ConfigurationStore;
+import dev.handover.coordination.Member;
+import dev.handover.coordination.MemberAttributes;
+import dev.handover.examples.admin.PlanFacts.Archive;
+import dev.handover.examples.admin.PlanFacts.Node;
+import dev.handover.replication.voters.Voters;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the recovery plan of a cluster, from what its configuration store has. */
+final class PlanCommand {
+    private final SortedMap<GroupId, Configuration> groups;
+    private final Map<NodeId, InetSocketAddress> voters;
+    private final Map<NodeId, Member> members = new TreeMap<>();
+    private final Map<NodeId, Profile> profiles = new TreeMap<>();
+
+    private PlanCommand(SortedMap<GroupId, Configuration> groups, Map<NodeId, InetSocketAddress> voters) {
+        this.groups = groups;
+        this.voters = voters;
+    }
+
+    static ExitCode run(Arguments arguments, ConfigurationStore store, Output output) throws IOException {
+        Continuity continuity = RisksCommand.read(store);
+        String list = arguments.get("--voters");
+        PlanCommand command = new PlanCommand(
+                new TreeMap<>(Store.configurations(store, Store.answer(store.groups(), store))),
+                list == null ? Map.of() : Voters.parse(list).addresses());
+        if (command.groups.isEmpty()) {
+            throw new IOException(
+                    "no group is stored there, so there is nothing to plan; check " + Store.options(store));
+        }
+        Nodes.announced(store).forEach(member -> command.members.put(member.node(), member));
+        continuity.profiles().all().forEach(profile -> command.profiles.put(profile.node(), profile));
+        PlanFacts facts = new PlanFacts(command.nodes(), command.groups);
+        PlanShell shell = new PlanShell(arguments);
+        Markdown out = new Markdown();
+        PlanOverview overview = new PlanOverview(out, facts, shell);
+        overview.write(Instant.now());
+        new PlanRecords(out, continuity, shell).write();
+        overview.prerequisites();
+        new PlanRecoveries(out, facts, shell).write();
+        output.document("plan", out.toString());
+        overview.gaps().forEach(gap -> output.say("The plan is not complete: " + gap));
+        return ExitCode.DONE;
+    }
+
+    private List<Node> nodes() {
+        SortedSet<NodeId> ids = new TreeSet<>(voters.keySet());
+        ids.addAll(members.keySet());
+        ids.addAll(profiles.keySet());
+        groups.values().forEach(group -> group.inSync().forEach(replica -> ids.add(replica.node())));
+        return ids.stream()
+                .map(id -> node(id, members.get(id), profiles.get(id)))
+                .filter(node -> node.votes() || !node.groups().isEmpty() || (node.runs() && node.described()))
+                .toList();
+    }
+
+    private Node node(NodeId id, @Nullable Member member, @Nullable Profile profile) {
+        InetSocketAddress voter = voters.get(id);
+        String address = voter != null
+                ? address(voter.getHostString(), voter.getPort())
+                : member != null ? address(member.host(), member.port()) : profile != null ? profile.address() : "";
+        SortedSet<GroupId> own = groupsOf(id, member, profile);
+        if (profile == null) {
+            Map<String, String> attributes = member == null ? Map.of() : member.attributes();
+            return new Node(
+                    id,
+                    address.replaceFirst(":[0-9]+$", ""),
+                    attributes.getOrDefault(MemberAttributes.ZONE, ""),
+                    address,
+                    "",
+                    "",
+                    voter != null,
+                    member != null,
+                    false,
+                    own,
+                    null);
+        }
+        String release = (profile.version().isEmpty() ? "" : "application " + profile.version() + " ")
+                + (profile.release().isEmpty() ? "" : "Handover " + profile.release());
+        return new Node(
+                id,
+                profile.host(),
+                profile.zone(),
+                address,
+                release.strip(),
+                profile.dataDirectory(),
+                voter != null,
+                member != null,
+                true,
+                own,
+                profile.archive().isEmpty() ? null : new Archive(profile.archive(), profile.archiveEncrypted()));
+    }
+
+    private SortedSet<GroupId> groupsOf(NodeId id, @Nullable Member member, @Nullable Profile profile) {
+        SortedSet<GroupId> own = new TreeSet<>();
+        groups.forEach((group, stored) -> {
+            boolean joined = (member != null && member.logs().containsKey(group))
+                    || (profile != null && profile.groups().contains(group));
+            if (PlanFacts.inSync(stored).contains(id) || (joined && !stored.isRemoved(id))) {
+                own.add(group);
+            }
+        });
+        return own;
+    }
+
+    private static String address(String host, int port) {
+        return (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
+    }
+}

@@ -1,0 +1,240 @@
+package dev.handover.examples.admin;
+
+import static dev.handover.examples.admin.Markdown.code;
+import static dev.handover.examples.admin.Markdown.codes;
+import static dev.handover.examples.admin.Markdown.text;
+
+import dev.handover.Configuration;
+import dev.handover.GroupId;
+import dev.handover.NodeId;
+import dev.handover.examples.admin.PlanFacts.Archive;
+import dev.handover.examples.admin.PlanFacts.Node;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Writes what runs where, what each loss does, and what a recovery needs. Leaders are left out: they change. */
+final class PlanOverview {
+    private static final String NOTHING = "-";
+
+    private final Markdown out;
+    private final PlanFacts facts;
+    private final PlanShell shell;
+
+    PlanOverview(Markdown out, PlanFacts facts, PlanShell shell) {
+        this.out = out;
+        this.facts = facts;
+        this.shell = shell;
+    }
+
+    void write(Instant now) {
+        out.heading(1, "Recovery plan");
+        out.paragraph("Written at " + now.truncatedTo(ChronoUnit.SECONDS) + " by `ha-admin plan`.");
+        out.paragraph(
+                "The application keeps its data in *groups*. Each *node*, a process of the application, has a copy"
+                        + " of its groups. One copy *leads*, and those that are *in sync* can take over from it. "
+                        + (facts.hasVoters() ? "Some nodes, the *voters*, decide" : "ZooKeeper decides")
+                        + " which ones these are. **In an emergency, read [Before you begin](#before-you-begin), and then the"
+                        + " section for what has happened.**");
+        losses();
+        if (!gaps().isEmpty()) {
+            out.heading(2, "What this plan lacks");
+            out.list(gaps());
+        }
+        places();
+        singleLosses();
+    }
+
+    private void losses() {
+        String archived = facts.archives().isEmpty()
+                ? "**all data is lost: no archive is known**"
+                : "what was not archived yet, usually a second or two";
+        out.table(
+                List.of("what has happened", "effect", "data that is lost"),
+                List.of(
+                        List.of(
+                                link(PlanRecoveries.NODE),
+                                "see " + link("What the loss of a node or host does"),
+                                "none"),
+                        List.of(link(PlanRecoveries.DISK), "the same", "none, if another copy is in sync"),
+                        List.of(
+                                link(PlanRecoveries.store(facts)),
+                                "no failover and no start of a node; groups go on until a node of theirs fails",
+                                "none, if the leader's copy is left"),
+                        List.of(link(PlanRecoveries.COPIES), "the group stops", "what the best other copy lacks"),
+                        List.of(link(PlanRecoveries.CLUSTER), "everything stops", archived)));
+    }
+
+    private static String link(String heading) {
+        return "[" + heading + "](#" + heading.toLowerCase(Locale.ROOT).replace(' ', '-') + ")";
+    }
+
+    /** Returns what a reader would miss, each with its remedy. */
+    List<String> gaps() {
+        List<String> gaps = new ArrayList<>();
+        if (!shell.has("--start") || !shell.has("--stop")) {
+            gaps.add("How the application is started and stopped is not known. Write the plan again with `--start` and"
+                    + " `--stop`.");
+        }
+        for (Node node : facts.nodes()) {
+            if (!node.described()) {
+                gaps.add("Node " + code(node.id()) + " has not published its data directory, because it "
+                        + (node.isWitness() ? "is a witness" : "runs an older release or records nothing")
+                        + ". Before its commands, set the variable " + code(PlanShell.directoryVariable(node))
+                        + " to it.");
+            }
+        }
+        facts.archives().stream()
+                .filter(Archive::isOwn)
+                .forEach(archive -> gaps.add("The archive is a store of the application " + text(archive.place())
+                        + ". Put its `ArchiveStoreProvider` on the class path of `ha-admin`, and set the variable"
+                        + " `ARCHIVE` to its location."));
+        return gaps;
+    }
+
+    private void places() {
+        out.heading(2, "What runs where");
+        out.table(
+                List.of("node", "host", "zone", "address", "data directory", "archive", "release", "role"),
+                facts.nodes().stream().map(PlanOverview::place).toList());
+        out.paragraph(
+                facts.hasVoters()
+                        ? "The setting `voters` of all nodes is " + code(shell.option("--voters")) + "."
+                        : "ZooKeeper is at " + code(shell.option("--zookeeper")) + ".");
+        Map<List<String>, List<GroupId>> alike = new LinkedHashMap<>();
+        facts.groups().forEach((group, stored) -> alike.computeIfAbsent(copies(group, stored), any -> new ArrayList<>())
+                .add(group));
+        List<List<String>> rows = new ArrayList<>();
+        alike.forEach((cells, groups) -> rows.add(List.of(codes(groups), cells.get(0), cells.get(1), cells.get(2))));
+        out.table(List.of("groups", "in sync", "not in sync", "copies needed to write"), rows);
+    }
+
+    private static List<String> place(Node node) {
+        Archive archive = node.archive();
+        return List.of(
+                code(node.id()),
+                known(node.host()),
+                known(node.zone()),
+                known(node.address()),
+                known(node.directory()),
+                archive == null ? NOTHING : code(archive.place()) + (archive.encrypted() ? ", encrypted" : ""),
+                node.release().isEmpty() ? NOTHING : text(node.release()),
+                (node.isWitness() ? "witness: only a voter" : node.votes() ? "application, voter" : "application")
+                        + (node.runs() ? "" : "; **did not run**"));
+    }
+
+    private static String known(String value) {
+        return value.isEmpty() ? NOTHING : code(value);
+    }
+
+    private List<String> copies(GroupId group, Configuration stored) {
+        List<NodeId> inSync = PlanFacts.inSync(stored);
+        List<NodeId> others = facts.nodes().stream()
+                .filter(node -> node.groups().contains(group) && !inSync.contains(node.id()))
+                .map(Node::id)
+                .toList();
+        return List.of(codes(inSync), others.isEmpty() ? NOTHING : codes(others), String.valueOf(stored.minInSync()));
+    }
+
+    private void singleLosses() {
+        out.heading(2, "What the loss of a node or host does");
+        List<List<String>> rows = new ArrayList<>();
+        facts.nodes().forEach(node -> rows.add(List.of("node " + code(node.id()), effect(List.of(node)))));
+        together("host ", Node::host, rows);
+        together("zone ", Node::zone, rows);
+        out.table(List.of("lost", "effect"), rows);
+        if (!facts.hasVoters()) {
+            out.paragraph("This holds while most servers of ZooKeeper are left.");
+        }
+    }
+
+    private void together(String kind, Function<Node, String> place, List<List<String>> rows) {
+        facts.nodes().stream()
+                .filter(node -> !place.apply(node).isEmpty())
+                .collect(Collectors.groupingBy(place, TreeMap::new, Collectors.toList()))
+                .forEach((name, nodes) -> {
+                    if (nodes.size() > 1) {
+                        rows.add(List.of(kind + code(name), effect(nodes)));
+                    }
+                });
+    }
+
+    private String effect(List<Node> lost) {
+        List<NodeId> left = facts.nodes().stream()
+                .filter(node -> node.runs() && !lost.contains(node))
+                .map(Node::id)
+                .toList();
+        long voting =
+                facts.voters().stream().filter(node -> left.contains(node.id())).count();
+        boolean decides = !facts.hasVoters() || 2 * voting > facts.voters().size();
+        Map<String, List<GroupId>> effects = new TreeMap<>();
+        facts.groups().forEach((group, stored) -> effects.computeIfAbsent(
+                        effect(stored, left, decides), any -> new ArrayList<>())
+                .add(group));
+        return (decides ? "" : "Most voters are missing. ")
+                + effects.entrySet().stream()
+                        .map(each -> (effects.size() == 1 ? "Each group" : codes(each.getValue()) + ":") + " "
+                                + each.getKey())
+                        .collect(Collectors.joining(". "));
+    }
+
+    private static String effect(Configuration stored, List<NodeId> left, boolean decides) {
+        long copies = PlanFacts.inSync(stored).stream().filter(left::contains).count();
+        if (copies == stored.inSync().size()) {
+            return "goes on";
+        } else if (copies == 0) {
+            return "**stops: no in-sync copy is left**";
+        } else if (!decides) {
+            return copies >= stored.commitQuorum() ? "**stops, unless its leader is left**" : "**stops**";
+        } else if (copies < stored.minInSync()) {
+            return "**refuses writes: too few copies are left**";
+        } else if (copies == 1 && stored.commitsWithoutOne()) {
+            return "**stops, unless its leader is left**";
+        }
+        return "goes on with " + (copies == 1 ? "one copy" : copies + " copies")
+                + ", after a failover if its leader is lost";
+    }
+
+    void prerequisites() {
+        out.heading(2, "Before you begin");
+        List<String> needs = new ArrayList<>();
+        needs.add("Java 17 or newer, bash, and `ha-admin.jar` in the working directory, on each host. It is built from"
+                + " Handover's sources with `mvn -pl examples/ha-admin -am package -DskipTests`.");
+        needs.add("Work as the user that runs the application, and stay in one working directory outside the data"
+                + " directories. A command for a node is run on the host of that node, all others on any host that"
+                + " reaches the cluster.");
+        needs.add(
+                "No command deletes a copy. What is set aside is in a directory `_old-*` of the data directory; delete"
+                        + " it when all is well. If `ha-admin` refuses a command, it has changed nothing, and says why.");
+        if (facts.archives().stream().anyMatch(archive -> archive.place().startsWith("file:"))) {
+            needs.add("The volume of the archive must be mounted in the same place.");
+        }
+        if (facts.archives().stream().anyMatch(PlanShell::needsSdk)) {
+            needs.add("A directory `sdk` with the jars of `software.amazon.awssdk:s3` and"
+                    + " `software.amazon.awssdk:url-connection-client` (2.x) and their dependencies, and credentials for"
+                    + " the bucket, for example in `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`.");
+        }
+        if (facts.archives().stream().anyMatch(Archive::encrypted)) {
+            needs.add("**The keys of the archive, which are not in this plan.** Put them into the file "
+                    + code(PlanShell.KEYS_FILE) + ", one line `NAME:KEY` for each, as in the settings of the nodes.");
+        }
+        if (shell.has("--tls-trust")) {
+            needs.add("The files that the options `--tls-*` name."
+                    + (facts.hasVoters()
+                            ? " Before you start a voter, set `NODE_CERTIFICATE` and `NODE_KEY` to the PEM files of its node."
+                            : ""));
+        }
+        if (!facts.hasVoters()) {
+            needs.add(
+                    "If ZooKeeper needs credentials, set `HANDOVER_ZOOKEEPER_USERNAME` and `HANDOVER_ZOOKEEPER_PASSWORD`.");
+        }
+        out.list(needs);
+    }
+}

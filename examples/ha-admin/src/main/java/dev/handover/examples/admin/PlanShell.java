@@ -1,0 +1,169 @@
+package dev.handover.examples.admin;
+
+import dev.handover.GroupId;
+import dev.handover.examples.admin.PlanFacts.Archive;
+import dev.handover.examples.admin.PlanFacts.Node;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the commands of a recovery plan for bash. None of them deletes data. */
+final class PlanShell {
+    static final String KEYS_FILE = "archive-keys.txt";
+
+    private static final String ADMIN = "java -jar ha-admin.jar ";
+    private static final String ADMIN_WITH_SDK = "java -cp 'ha-admin.jar:sdk/*' dev.handover.examples.admin.AdminMain ";
+    private static final List<String> CONNECTION = List.of(
+            "--voters", "--zookeeper", "--cluster", "--node-cluster", "--tls-certificate", "--tls-key", "--tls-trust");
+
+    private final Arguments arguments;
+
+    /** @param arguments those of the command {@code plan}, whose options for the cluster all other commands repeat */
+    PlanShell(Arguments arguments) {
+        this.arguments = arguments;
+    }
+
+    /** Returns one word of a command line, in ASCII and on one line. */
+    static String quoted(String word) {
+        if (word.matches("[A-Za-z0-9_./:,@%+-][A-Za-z0-9_./:,@%+=-]*")) {
+            return word;
+        } else if (word.matches("[ -~]*")) {
+            return "'" + word.replace("'", "'\\''") + "'";
+        }
+        StringBuilder escaped = new StringBuilder("$'");
+        for (byte b : word.getBytes(StandardCharsets.UTF_8)) {
+            boolean plain = b >= ' ' && b <= '~' && b != '\'' && b != '\\' && b != '!';
+            escaped.append(plain ? String.valueOf((char) b) : String.format(Locale.ROOT, "\\%03o", b & 0xff));
+        }
+        return escaped.append('\'').toString();
+    }
+
+    /** Returns a variable in place of an unknown value. The shell refuses the command until it is set. */
+    private static String unknown(String variable, String meaning) {
+        return "\"${" + variable + ":?set it to " + meaning + "}\"";
+    }
+
+    /** Returns the name of the variable for the data directory of a node that has not published it. */
+    static String directoryVariable(Node node) {
+        return "DIRECTORY_" + node.id().value().replaceAll("[.-]", "_");
+    }
+
+    static String directory(Node node) {
+        return node.directory().isEmpty()
+                ? unknown(directoryVariable(node), "the data directory of node " + node.id())
+                : quoted(node.directory());
+    }
+
+    /** Returns a command of ha-admin that needs no cluster. */
+    static String offline(String command) {
+        return ADMIN + command;
+    }
+
+    /** Returns a command of ha-admin with the options that find the cluster. */
+    String admin(String command) {
+        return ADMIN + command + connection();
+    }
+
+    private String connection() {
+        return CONNECTION.stream()
+                .filter(arguments::has)
+                .map(option -> " " + option + " " + quoted(arguments.required(option)))
+                .collect(Collectors.joining());
+    }
+
+    static boolean needsSdk(Archive archive) {
+        return archive.place().startsWith("s3:");
+    }
+
+    /** Returns a command of ha-admin for an archive. */
+    static String archive(String command, Archive archive) {
+        String store = archive.isOwn() ? unknown("ARCHIVE", "a place that ha-admin can open") : quoted(archive.place());
+        return (needsSdk(archive) ? ADMIN_WITH_SDK : ADMIN) + "archive " + command + " --store " + store
+                + (archive.encrypted() ? " --archive-keys " + KEYS_FILE : "");
+    }
+
+    String restore(Archive archive, Node node, String group) {
+        return archive("restore", archive) + " --group " + group + " --node " + node.id() + " --to " + directory(node)
+                + connection();
+    }
+
+    /**
+     * Returns the command for each group. Several are one loop, so that the answer to a question of the command is not
+     * taken from the next pasted line.
+     */
+    static String forEach(Collection<GroupId> groups, UnaryOperator<String> command) {
+        if (groups.size() == 1) {
+            return command.apply(groups.iterator().next().value());
+        }
+        return "for group in " + groups.stream().map(GroupId::value).collect(Collectors.joining(" ")) + "; do\n  "
+                + command.apply("\"$group\"") + "\ndone";
+    }
+
+    /** Returns the command that the operator has given in {@code --start} or {@code --stop}; null if there is none. */
+    @Nullable
+    String given(String option, Node node) {
+        String command = arguments.get(option);
+        return command == null ? null : command.replace("{node}", node.id().value());
+    }
+
+    String option(String option) {
+        return arguments.required(option);
+    }
+
+    boolean has(String option) {
+        return arguments.has(option);
+    }
+
+    /**
+     * Returns a command that moves entries of a data directory into a new directory within it, because the data
+     * directory may be a mount point. The node ignores that directory.
+     *
+     * @param which conditions of {@code find}
+     */
+    static String setAside(Node node, String which) {
+        return "(mkdir -p " + directory(node) + " && cd " + directory(node) + " && old=$(mktemp -d _old-XXXXXX) &&\n"
+                + "  find . -mindepth 1 -maxdepth 1 " + which + " -exec mv {} \"$old\" ';')";
+    }
+
+    /** Returns a command that starts a voter without the application, in the background. */
+    String startWitness(Node node, boolean newStore) {
+        String cluster = arguments.get("--node-cluster");
+        String tls = !arguments.has("--tls-trust")
+                ? ""
+                : " --tls-certificate " + unknown("NODE_CERTIFICATE", "the PEM file of node " + node.id())
+                        + " --tls-key " + unknown("NODE_KEY", "the key file of node " + node.id())
+                        + " --tls-trust " + quoted(arguments.required("--tls-trust"));
+        return "nohup java -cp ha-admin.jar dev.handover.netty.Witness " + node.id() + " " + quoted(listening(node))
+                + " "
+                + quoted(arguments.required("--voters")) + " " + directory(node)
+                + (cluster == null ? "" : " --cluster " + quoted(cluster)) + tls + (newStore ? " --new-store" : "")
+                + " > " + witnessFile(node, "log") + " 2>&1 &\necho $! > " + witnessFile(node, "pid");
+    }
+
+    /** The address at which a node is reached may be that of a proxy, so it listens on all, except on loopback. */
+    private static String listening(Node node) {
+        String address = node.address();
+        if (address.matches("(localhost|127\\.[0-9.]+|\\[::1]):[0-9]+")) {
+            return address;
+        }
+        return (address.startsWith("[") ? "[::]" : "0.0.0.0") + address.substring(address.lastIndexOf(':'));
+    }
+
+    static String awaitWitness(Node node) {
+        String grep = "'votes, voters' " + witnessFile(node, "log");
+        return "for i in $(seq 60); do grep -q " + grep + " && break; sleep 1; done; grep " + grep;
+    }
+
+    static String endWitness(Node node) {
+        return "pid=$(cat " + witnessFile(node, "pid") + ") && kill \"$pid\" &&\n"
+                + "  for i in $(seq 30); do kill -0 \"$pid\" 2> /dev/null || break; sleep 1; done";
+    }
+
+    static String witnessFile(Node node, String ending) {
+        return "witness-" + node.id() + "." + ending;
+    }
+}

@@ -1,0 +1,186 @@
+package dev.handover.examples.admin;
+
+import static dev.handover.examples.admin.PlanReader.section;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.handover.Repetitions;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
+import dev.handover.replication.HaNode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Each recovery is done with nothing but the commands of a plan that was written before the loss. */
+@Timeout(600)
+class PlanRecoveriesTest {
+    private static final List<String> ALL = List.of("a", "b", "c");
+
+    @TempDir
+    Path directory;
+
+    private PlannedCluster started(List<String> store, List<String> nodes, String... groups) throws Exception {
+        PlannedCluster cluster = new PlannedCluster(directory, store, true, groups);
+        for (String node : nodes) {
+            cluster.start(node);
+        }
+        return cluster;
+    }
+
+    private PlannedCluster withVoters(List<String> nodes, String... groups) throws Exception {
+        return started(List.of("--voters", TestNodes.voters(nodes.toArray(String[]::new))), nodes, groups);
+    }
+
+    private void restoreWholeCluster(List<String> nodes, String... groups) throws Exception {
+        try (PlannedCluster cluster = withVoters(nodes, groups);
+                PlanReader stranger = new PlanReader(cluster, directory.resolve("work"))) {
+            cluster.count(1);
+            cluster.count(2);
+            String plan = cluster.plan(PlanReader.OPTIONS);
+            for (String node : nodes) {
+                cluster.loseDisk(node);
+            }
+
+            stranger.follow(section(plan, PlanRecoveries.CLUSTER), (step, node) -> true);
+
+            cluster.count(3);
+        }
+    }
+
+    @Test
+    void shouldRestoreALostClusterOfOneNode() throws Exception {
+        restoreWholeCluster(List.of("a"), "orders");
+    }
+
+    @Test
+    @Tag(Repetitions.LONG)
+    void shouldRestoreALostClusterOfThreeVoters() throws Exception {
+        restoreWholeCluster(ALL, "orders", "stock");
+    }
+
+    @Test
+    @Tag(Repetitions.LONG)
+    void shouldRestoreALostPairAndItsWitness() throws Exception {
+        String voters = TestNodes.voters("a", "b", "w");
+        HaNode witness = TestNodes.witness("w", voters, directory.resolve("w"));
+        try (PlannedCluster cluster = started(List.of("--voters", voters), List.of("a", "b"), "orders");
+                PlanReader stranger = new PlanReader(cluster, directory.resolve("work"))) {
+            cluster.count(1);
+            String plan = cluster.plan(PlanReader.OPTIONS);
+            cluster.loseDisk("a");
+            cluster.loseDisk("b");
+            witness.close();
+
+            assertThat(section(plan, "What this plan lacks")).contains("is a witness", "`DIRECTORY_w`");
+            stranger.type(
+                    "DIRECTORY_w=" + PlanShell.quoted(directory.resolve("w").toString()));
+            stranger.follow(section(plan, PlanRecoveries.CLUSTER), (step, node) -> true);
+
+            cluster.count(2);
+        } finally {
+            witness.close();
+        }
+    }
+
+    @Test
+    @Tag(Repetitions.LONG)
+    void shouldRecoverFromALostNodeALostDiskAndLostVoters() throws Exception {
+        try (PlannedCluster cluster = withVoters(ALL, "orders");
+                PlanReader stranger = new PlanReader(cluster, directory.resolve("work"))) {
+            cluster.count(1);
+            String plan = cluster.plan(PlanReader.OPTIONS);
+            String[] lostNode = section(plan, PlanRecoveries.NODE).split("If the node will never come back", -1);
+
+            cluster.stop("c");
+            stranger.follow(lostNode[0], (step, node) -> node.equals("c"));
+            cluster.count(2);
+
+            cluster.loseDisk("c");
+            stranger.follow(section(plan, PlanRecoveries.DISK), (step, node) -> node.equals("c"));
+            cluster.count(3);
+
+            cluster.loseDisk("b");
+            cluster.loseDisk("c");
+            stranger.follow(section(plan, "Most voters are lost"), PlanRecoveriesTest::withTheCopyOfA);
+            cluster.count(4);
+
+            cluster.stop("c");
+            assertThat(stranger.type("NODE=c\n" + lostNode[1].split("```(sh)?", -1)[1]))
+                    .contains("removed: [c]");
+        }
+    }
+
+    private static boolean withTheCopyOfA(String step, String node) {
+        if (step.startsWith("Look at each copy") || step.contains("Only on the node with the best copy")) {
+            return node.equals("a");
+        }
+        return !step.contains("Only on the other nodes") || !node.equals("a");
+    }
+
+    @Test
+    @Tag(Repetitions.LONG)
+    void shouldRecoverFromLostCopiesWhileTheVotersAreLeft() throws Exception {
+        try (PlannedCluster cluster = withVoters(ALL, "orders");
+                PlanReader stranger = new PlanReader(cluster, directory.resolve("work"))) {
+            cluster.count(1);
+            String plan = cluster.plan(PlanReader.OPTIONS);
+            cluster.stop("a");
+            cluster.count(2);
+            loseGroup(cluster, List.of("b", "c"));
+
+            stranger.follow(section(plan, "With a copy that was not in sync"), PlanRecoveriesTest::withTheCopyOfA);
+            cluster.count(2);
+
+            loseGroup(cluster, ALL);
+            stranger.follow(section(plan, "From the archive"), (step, node) -> true);
+            cluster.count(3);
+        }
+    }
+
+    private static void loseGroup(PlannedCluster cluster, List<String> nodes) throws Exception {
+        for (String node : nodes) {
+            cluster.stop(node);
+            PlannedCluster.delete(cluster.data(node).resolve("orders"));
+        }
+    }
+
+    @Test
+    @Tag(Repetitions.LONG)
+    void shouldRecoverFromALostZooKeeperAndALostCluster() throws Exception {
+        EmbeddedZooKeeper zooKeeper = TestNodes.startZooKeeper(directory.resolve("zookeeper"));
+        String servers = zooKeeper.connectString();
+        try (PlannedCluster cluster = started(List.of("--zookeeper", servers), List.of("a", "b"), "orders", "stock");
+                PlanReader stranger = new PlanReader(cluster, directory.resolve("work"))) {
+            cluster.count(1);
+            String plan = cluster.plan(PlanReader.OPTIONS);
+
+            cluster.stop("b");
+            cluster.stop("a");
+            zooKeeper = emptied(zooKeeper, "second");
+            stranger.follow(section(plan, "ZooKeeper is lost"), PlanRecoveriesTest::withTheCopyOfA);
+            cluster.count(2);
+
+            cluster.loseDisk("a");
+            cluster.loseDisk("b");
+            zooKeeper = emptied(zooKeeper, "third");
+            stranger.follow(section(plan, PlanRecoveries.CLUSTER), (step, node) -> true);
+            cluster.count(3);
+        } finally {
+            zooKeeper.close();
+        }
+    }
+
+    private EmbeddedZooKeeper emptied(EmbeddedZooKeeper lost, String name) throws Exception {
+        int port = lost.clientPort();
+        lost.close();
+        EmbeddedZooKeeper empty = EmbeddedZooKeeper.builder()
+                .dataDirectory(directory.resolve(name))
+                .clientAddress("127.0.0.1", port)
+                .start();
+        empty.awaitServing(Duration.ofSeconds(60));
+        return empty;
+    }
+}
