@@ -1,10 +1,10 @@
 package dev.handover.fencing;
 
-import dev.handover.timing.Timers;
-import dev.handover.guard.ServiceStatus;
 import dev.handover.FencedException;
 import dev.handover.OutcomeUnknownException;
 import dev.handover.guard.Guard;
+import dev.handover.guard.ServiceStatus;
+import dev.handover.timing.Timers;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
@@ -64,7 +64,13 @@ public final class JdbcFence implements FencingGuard {
     }
 
     private JdbcFence(
-            DataSource dataSource, String resource, @Nullable Guard guard, int maxRuns, AtomicBoolean prepared, boolean critical, DatabaseProbe probe) {
+            DataSource dataSource,
+            String resource,
+            @Nullable Guard guard,
+            int maxRuns,
+            AtomicBoolean prepared,
+            boolean critical,
+            DatabaseProbe probe) {
         this.critical = critical;
         this.probe = probe;
         this.dataSource = dataSource;

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
  * the service no longer counts as down.
  */
 final class BreakerProbe {
-    private static final Logger LOG = Loggers.of(Guard.class);
+    private static final Logger LOG = Loggers.of(BreakerProbe.class);
     private static final long EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long WITHOUT_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -116,11 +116,13 @@ final class BreakerProbe {
                     answered.completeExceptionally(failure);
                 }
             });
-            Timers.SHARED.orTimeout(answered, patienceNanos, TimeUnit.NANOSECONDS).whenComplete((well, failure) -> {
-                if (failure != null && stage instanceof CompletableFuture<?> future) {
-                    future.cancel(true);
-                }
-            });
+            Timers.SHARED
+                    .orTimeout(answered, patienceNanos, TimeUnit.NANOSECONDS)
+                    .whenComplete((well, failure) -> {
+                        if (failure != null && stage instanceof CompletableFuture<?> future) {
+                            future.cancel(true);
+                        }
+                    });
         } catch (Throwable e) { // thrown by the application's probe
             answered.completeExceptionally(e);
         }

@@ -155,6 +155,11 @@ public final class EndpointGroup<T> implements AutoCloseable {
         return new EndpointGroupBuilder<>(name);
     }
 
+    /** Returns the groups that were built {@linkplain EndpointGroupBuilder#in in} a registry and are not closed. */
+    public static List<EndpointGroup<?>> allIn(GuardRegistry registry) {
+        return registry.groups().stream().<EndpointGroup<?>>map(group -> (EndpointGroup<?>) group).toList();
+    }
+
     /** Returns the name of this group. */
     public String name() {
         return shared.name;

@@ -1,6 +1,5 @@
 package dev.handover.guard;
 
-import java.util.concurrent.CopyOnWriteArrayList;
 import io.github.resilience4j.bulkhead.BulkheadRegistry;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.github.resilience4j.retry.RetryRegistry;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /**
@@ -27,7 +27,9 @@ public final class GuardRegistry {
     private final RetryRegistry retries = RetryRegistry.ofDefaults();
     private final Map<String, Guard> guards = new TreeMap<>();
 
-    private final List<EndpointGroup<?>> groups = new CopyOnWriteArrayList<>();
+
+    /** Groups of endpoints. They are built on guards, which do not know their type. */
+    private final List<AutoCloseable> groups = new CopyOnWriteArrayList<>();
 
     private GuardRegistry() {}
 
@@ -56,16 +58,15 @@ public final class GuardRegistry {
         return List.copyOf(guards.values());
     }
 
-    /** Returns the groups of endpoints that were built in this registry and are not closed. */
-    public List<EndpointGroup<?>> endpointGroups() {
+    List<AutoCloseable> groups() {
         return List.copyOf(groups);
     }
 
-    void register(EndpointGroup<?> group) {
+    void register(AutoCloseable group) {
         groups.add(group);
     }
 
-    void unregister(EndpointGroup<?> group) {
+    void unregister(AutoCloseable group) {
         groups.remove(group);
     }
 

@@ -1,9 +1,9 @@
 package dev.handover.guard;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import dev.handover.timing.Timers;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**

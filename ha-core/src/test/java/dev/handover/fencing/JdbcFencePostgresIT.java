@@ -3,10 +3,9 @@ package dev.handover.fencing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.api.Timeout;
-import dev.handover.guard.ServiceStatus;
 import dev.handover.FreePort;
 import dev.handover.OutcomeUnknownException;
+import dev.handover.guard.ServiceStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +26,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Against the PostgreSQL of the machine's Debian packages, started here in a directory of its own on loopback. */

@@ -24,7 +24,8 @@ class ServiceStatusTest {
 
     private static void fail(Guard guard, int calls) {
         for (int i = 0; i < calls; i++) {
-            assertThat(guard.stage(() -> failedFuture(new IOException("refused")))).isCompletedExceptionally();
+            assertThat(guard.stage(() -> failedFuture(new IOException("refused"))))
+                    .isCompletedExceptionally();
         }
     }
 
@@ -110,7 +111,10 @@ class ServiceStatusTest {
 
     @Test
     void shouldLeaveABreakerOpenThatWasOpenedByHand() {
-        Guard guard = Guard.named("payments").time(time).probe(() -> completedFuture(1)).build();
+        Guard guard = Guard.named("payments")
+                .time(time)
+                .probe(() -> completedFuture(1))
+                .build();
         guard.circuitBreaker().orElseThrow().transitionToForcedOpenState();
         time.advance(Duration.ofHours(1));
 
@@ -119,12 +123,17 @@ class ServiceStatusTest {
     }
 
     private EndpointGroupBuilder<String> stock() {
-        return EndpointGroup.<String>named("stock").time(time).endpoint("a", "a").endpoint("b", "b").critical();
+        return EndpointGroup.<String>named("stock")
+                .time(time)
+                .endpoint("a", "a")
+                .endpoint("b", "b")
+                .critical();
     }
 
     private static void call(EndpointGroup<String> group, String failing) {
         for (int i = 0; i < 60; i++) {
-            assertThat(group.stage(name -> failing.contains(name) ? failedFuture(new IOException()) : completedFuture(1)))
+            assertThat(group.stage(
+                            name -> failing.contains(name) ? failedFuture(new IOException()) : completedFuture(1)))
                     .isDone();
         }
     }
@@ -133,7 +142,7 @@ class ServiceStatusTest {
     void shouldCountAGroupAsDownOnlyWithoutAnyEndpoint() {
         GuardRegistry registry = GuardRegistry.create();
         try (EndpointGroup<String> group = stock().in(registry).build()) {
-            assertThat(registry.endpointGroups()).containsExactly(group);
+            assertThat(EndpointGroup.allIn(registry)).containsExactly(group);
             call(group, "");
             assertThat(group.serviceStatus().state()).isEqualTo(State.UP);
             call(group, "a");
@@ -144,7 +153,7 @@ class ServiceStatusTest {
             time.advance(Duration.ofSeconds(2));
             assertThat(group.serviceStatus().state()).isEqualTo(State.UNKNOWN);
         }
-        assertThat(registry.endpointGroups()).isEmpty();
+        assertThat(EndpointGroup.allIn(registry)).isEmpty();
     }
 
     /** The last endpoint is never ejected, so the probes of ejected ones would not find it. */

@@ -44,7 +44,8 @@ final class DependenciesFound implements GenericApplicationListener, DisposableB
 
     @Override
     public boolean supportsEventType(ResolvableType eventType) {
-        return eventType.toClass() == ContextRefreshedEvent.class || eventType.toClass() == HandoverLifecycle.Joined.class;
+        return eventType.toClass() == ContextRefreshedEvent.class
+                || eventType.toClass() == HandoverLifecycle.Joined.class;
     }
 
     @Override
@@ -63,18 +64,21 @@ final class DependenciesFound implements GenericApplicationListener, DisposableB
 
     private void addServices() {
         Set<GuardRegistry> registries = Collections.newSetFromMap(new IdentityHashMap<>());
-        registries.addAll(beans.getBeansOfType(GuardRegistry.class, false, false).values());
+        registries.addAll(
+                beans.getBeansOfType(GuardRegistry.class, false, false).values());
         for (Guard guard : beans.getBeansOfType(Guard.class, false, false).values()) {
             registries.add(guard.registry());
         }
         registries.remove(null); // from a mock
         registries.forEach(registry -> added.add(dependencies.add(registry)));
-        for (EndpointGroup<?> group : beans.getBeansOfType(EndpointGroup.class, false, false).values()) {
+        for (EndpointGroup<?> group :
+                beans.getBeansOfType(EndpointGroup.class, false, false).values()) {
             if (group.name() != null) {
                 added.add(dependencies.add(group));
             }
         }
-        for (FencingGuard fence : beans.getBeansOfType(FencingGuard.class, false, false).values()) {
+        for (FencingGuard fence :
+                beans.getBeansOfType(FencingGuard.class, false, false).values()) {
             if (fence instanceof JdbcFence database && database.resource() != null) {
                 added.add(dependencies.add(database));
             }

@@ -1,12 +1,12 @@
 package dev.handover.spring;
 
-import java.util.Objects;
-import java.util.List;
 import dev.handover.guard.Guard;
 import dev.handover.guard.GuardRegistry;
 import dev.handover.logging.Loggers;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -50,7 +50,9 @@ final class GuardBeans implements SmartInitializingSingleton {
         Map<String, Guard> own = new TreeMap<>(beans.getBeansOfType(Guard.class));
         for (String name : configured.keySet()) {
             Guard bean = own(name, own).orElse(null);
-            if (bean != null && !bean.isCritical() && Objects.requireNonNull(configured.get(name)).critical()) {
+            if (bean != null
+                    && !bean.isCritical()
+                    && Objects.requireNonNull(configured.get(name)).critical()) {
                 throw new InvalidPropertyException(
                         GuardProperties.PREFIX + "." + name + ".critical",
                         "has no effect, because the application has a bean for this guard",

@@ -1,6 +1,5 @@
 package dev.handover.spring;
 
-import java.util.List;
 import dev.handover.guard.AdaptiveLimit;
 import dev.handover.guard.BreakerSettings;
 import dev.handover.guard.Guard;
@@ -8,6 +7,7 @@ import dev.handover.guard.GuardBuilder;
 import dev.handover.guard.GuardRegistry;
 import dev.handover.guard.RetrySettings;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;

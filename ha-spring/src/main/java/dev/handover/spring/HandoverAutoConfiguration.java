@@ -342,7 +342,10 @@ public final class HandoverAutoConfiguration {
             HandoverProperties properties,
             ConfigurableListableBeanFactory beans) {
         return new ReadinessGate(
-                context, availability, () -> SharedGroup.after(logs.stream().toList(), beans), Boolean.TRUE.equals(properties.learner()));
+                context,
+                availability,
+                () -> SharedGroup.after(logs.stream().toList(), beans),
+                Boolean.TRUE.equals(properties.learner()));
     }
 
     @Bean

@@ -1,10 +1,8 @@
 package dev.handover.spring;
 
-import org.springframework.beans.factory.DisposableBean;
-import java.util.concurrent.TimeUnit;
-import dev.handover.continuity.Dependencies;
-import dev.handover.Registration;
 import dev.handover.GroupId;
+import dev.handover.Registration;
+import dev.handover.continuity.Dependencies;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupStatus;
 import dev.handover.timing.Timers;
@@ -13,10 +11,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
@@ -135,7 +135,8 @@ final class ReadinessGate implements GenericApplicationListener, DisposableBean 
     }
 
     private void watch() {
-        Dependencies dependencies = watching ? null : context.getBeanProvider(Dependencies.class).getIfUnique();
+        Dependencies dependencies =
+                watching ? null : context.getBeanProvider(Dependencies.class).getIfUnique();
         List<ManagedLog> all;
         lock.lock();
         try {

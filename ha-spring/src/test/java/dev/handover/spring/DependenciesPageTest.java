@@ -62,8 +62,8 @@ class DependenciesPageTest {
                 parts[0] + "public class Example { public static Object run(dev.handover.replication.HaNode node,"
                         + " javax.sql.DataSource dataSource, dev.handover.spring.Downstream client) {" + parts[1]
                         + "return java.util.List.of(payments, ratings, billing); }}");
-        try (URLClassLoader loader =
-                new URLClassLoader(new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
+        try (URLClassLoader loader = new URLClassLoader(
+                new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
             return (List<?>) loader.loadClass("Example")
                     .getMethod("run", HaNode.class, DataSource.class, Downstream.class)
                     .invoke(null, node, source, client);
@@ -132,11 +132,12 @@ class DependenciesPageTest {
         functions = Map.of(
                 "stars of products", () -> ratings.stage(rating::pingAsync).get(),
                 "invoices", () -> billing.inTransaction(1, connection -> 1),
-                "checkout", () -> {
-                    payments.stage(payment::pingAsync).get();
-                    billing.inTransaction(1, connection -> 1);
-                    return orders.submit(new byte[1]).get(30, TimeUnit.SECONDS);
-                });
+                "checkout",
+                        () -> {
+                            payments.stage(payment::pingAsync).get();
+                            billing.inTransaction(1, connection -> 1);
+                            return orders.submit(new byte[1]).get(30, TimeUnit.SECONDS);
+                        });
     }
 
     /** Stops a dependency, and compares what fails with what the map said before. */
@@ -149,13 +150,18 @@ class DependenciesPageTest {
         });
         Await.until("only " + predicted + " fail", () -> failing().equals(predicted));
         Await.until("/ready answers " + ready, () -> get("/ready").statusCode() == ready);
-        Await.until("the instance lives and leads", () -> get("/live").statusCode() + get("/leader").statusCode() == 400);
+        Await.until(
+                "the instance lives and leads",
+                () -> get("/live").statusCode() + get("/leader").statusCode() == 400);
     }
 
     private void awaitWell() {
         Await.until("everything works", () -> failing().isEmpty());
         for (String name : List.of("payments", "ratings", "billing", "orders", "voters")) {
-            Await.until(name + " is up", () -> failing().isEmpty() && entry(name).get("state").asString().equals("up"));
+            Await.until(
+                    name + " is up",
+                    () -> failing().isEmpty()
+                            && entry(name).get("state").asString().equals("up"));
         }
         Await.until("the instance is ready", () -> get("/ready").statusCode() == 200);
     }

@@ -8,11 +8,14 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.handover.continuity.Dependencies;
 import dev.handover.continuity.Dependency;
 import dev.handover.continuity.Dependency.Kind;
+import dev.handover.continuity.Risk;
 import dev.handover.fencing.JdbcFence;
 import dev.handover.guard.Guard;
 import dev.handover.guard.GuardRegistry;
+import dev.handover.replication.HaNode;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -80,8 +83,8 @@ class DependenciesTest {
                         "server.address=127.0.0.1",
                         "server.port=0",
                         "management.endpoints.web.exposure.include=health,handover")
-                .initializers((GenericApplicationContext made) ->
-                        made.registerBean(DataSource.class, database::dataSource))
+                .initializers(
+                        (GenericApplicationContext made) -> made.registerBean(DataSource.class, database::dataSource))
                 .run();
         port = context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
         return context;
@@ -133,7 +136,8 @@ class DependenciesTest {
     void shouldFollowACriticalGuardWithoutANode() {
         withoutNode.withPropertyValues("handover.guards.payments.critical=true").run(context -> {
             ApplicationAvailability availability = context.getBean(ApplicationAvailability.class);
-            Guard payments = context.getBean(GuardRegistry.class).find("payments").orElseThrow();
+            Guard payments =
+                    context.getBean(GuardRegistry.class).find("payments").orElseThrow();
             AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
             assertThat(availability.getReadinessState()).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
 
@@ -153,6 +157,35 @@ class DependenciesTest {
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("payments.critical"));
         critical.withPropertyValues("handover.guards.payments.circuit-breaker.enabled=false")
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("has no circuit breaker"));
+    }
+
+    /** The remedy is taken from the risk, and applied as it stands there. */
+    @Test
+    void shouldReportACriticalGuardWithoutATimeLimitUntilItsRemedyIsApplied(@TempDir Path directory) {
+        List<String> properties = new ArrayList<>(List.of(
+                "handover.guards.payments.critical=true",
+                "handover.guards.payments.time-limit=0",
+                "handover.guards.ratings.time-limit=0"));
+
+        List<Risk> risks = risksOfGuards(directory.resolve("before"), properties);
+
+        assertThat(risks).extracting(Risk::subject).containsExactly("node a, guard payments");
+        properties.add(risks.get(0).remedy().replaceFirst(".* set ", ""));
+        assertThat(risksOfGuards(directory.resolve("after"), properties)).isEmpty();
+    }
+
+    private static List<Risk> risksOfGuards(Path directory, List<String> properties) {
+        List<Risk> risks = new ArrayList<>();
+        try (Memory memory = new Memory(directory)) {
+            memory.runner("a")
+                    .withConfiguration(AutoConfigurations.of(
+                            HandoverGuardsAutoConfiguration.class, HandoverDependenciesAutoConfiguration.class))
+                    .withPropertyValues(properties.toArray(String[]::new))
+                    .run(context -> risks.addAll(
+                            context.getBean(HaNode.class).continuity().risks()));
+        }
+        risks.removeIf(risk -> risk.kind() != Risk.Kind.GUARD_WITHOUT_TIME_LIMIT);
+        return risks;
     }
 
     private int readiness() {

@@ -110,15 +110,18 @@ final class OpsRoutes {
                 case "/metrics" -> metrics();
                 case "/", "/index.html" -> completedFuture(OpsAnswer.of("text/html; charset=utf-8", OpsPage.html()));
                 case "/dependencies.json" ->
-                    completedFuture(OpsAnswer.of("application/json", model.dependencies().toJson()));
+                    completedFuture(OpsAnswer.of(
+                            "application/json", model.dependencies().toJson()));
                 case "/dependencies.mmd" ->
-                    completedFuture(OpsAnswer.of("text/plain; charset=utf-8", model.dependencies().toMermaid()));
+                    completedFuture(OpsAnswer.of(
+                            "text/plain; charset=utf-8", model.dependencies().toMermaid()));
                 case "/status.json" ->
                     completedFuture(OpsAnswer.of("application/json", snapshot().toJson()));
                 default ->
                     completedFuture(OpsAnswer.text(
                             HttpResponseStatus.NOT_FOUND,
-                            "there are /leader /in-sync /ready /live /metrics /status.json /events /dependencies.json" + " /dependencies.mmd and the page at /"));
+                            "there are /leader /in-sync /ready /live /metrics /status.json /events /dependencies.json"
+                                    + " /dependencies.mmd and the page at /"));
             };
         } catch (IllegalArgumentException e) {
             return completedFuture(OpsAnswer.text(HttpResponseStatus.BAD_REQUEST, String.valueOf(e.getMessage())));

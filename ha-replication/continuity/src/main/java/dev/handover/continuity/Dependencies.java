@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -71,6 +73,20 @@ public final class Dependencies {
     /** Sets where the node's logs and its coordination store are found. */
     void ofNode(Supplier<List<Dependency>> supplier) {
         ofNode = supplier;
+    }
+
+    /** Publishes the dependencies and their risks in the profile of the node. */
+    void publishIn(Profiles profiles) {
+        profiles.part(DependencyProfile.PART, () -> DependencyProfile.encode(declared()));
+        profiles.risks(() -> DependencyProfile.risks(instance, watched()));
+    }
+
+    /**
+     * Returns the dependencies that a node has published in its profile. Their state is unknown. Of its logs, only those
+     * are there for which the application has named what stops.
+     */
+    public static List<Dependency> published(Profile profile) {
+        return DependencyProfile.decode(profile.part(DependencyProfile.PART).orElse(""));
     }
 
     /** Adds the service behind a guard. */
@@ -136,9 +152,13 @@ public final class Dependencies {
         return merged(watched().map(Watched::now));
     }
 
-    /** Returns the same without the states of what was added, and therefore starts no probe. */
-    List<Dependency> declared() {
-        return merged(watched().map(Watched::declared));
+    /** Returns what is published, and starts no probe. Other logs are left out, because there may be thousands. */
+    private List<Dependency> declared() {
+        Set<Dependency> ofApplication = new TreeSet<>(ORDER);
+        ofApplication.addAll(named);
+        return merged(watched().map(Watched::declared)).stream()
+                .filter(one -> one.kind() != Kind.LOG || ofApplication.contains(one))
+                .toList();
     }
 
     private List<Dependency> merged(Stream<Dependency> ofApplication) {
@@ -162,7 +182,7 @@ public final class Dependencies {
                 first.kind(), first.name(), first.critical() || other.critical(), first.state(), first.detail(), stops);
     }
 
-    Stream<Watched> watched() {
+    private Stream<Watched> watched() {
         return added.stream().flatMap(some -> some.get().stream());
     }
 

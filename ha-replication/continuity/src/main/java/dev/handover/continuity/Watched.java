@@ -21,7 +21,12 @@ import java.util.function.Supplier;
  * @param unlimited whether it has a guard without a time limit
  */
 record Watched(
-        Kind kind, String name, boolean critical, boolean unlimited, Supplier<ServiceStatus> status, List<String> stops) {
+        Kind kind,
+        String name,
+        boolean critical,
+        boolean unlimited,
+        Supplier<ServiceStatus> status,
+        List<String> stops) {
 
     static Watched of(Guard guard, List<String> stops) {
         return new Watched(
@@ -46,7 +51,7 @@ record Watched(
     static List<Watched> in(GuardRegistry registry) {
         List<Watched> all = new ArrayList<>();
         Set<Guard> ofEndpoints = new HashSet<>();
-        for (EndpointGroup<?> group : registry.endpointGroups()) {
+        for (EndpointGroup<?> group : EndpointGroup.allIn(registry)) {
             all.add(of(group, List.of()));
             ofEndpoints.addAll(guards(group));
         }

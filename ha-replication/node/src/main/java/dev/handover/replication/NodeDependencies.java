@@ -61,7 +61,9 @@ final class NodeDependencies implements Supplier<List<Dependency>> {
         if (!status.reachable()) {
             return store(State.DOWN, "no answer: " + status.detail());
         } else if (!status.refused().isEmpty()) {
-            return store(State.DOWN, "this node is refused for " + new TreeSet<>(status.refused().keySet()));
+            return store(
+                    State.DOWN,
+                    "this node is refused for " + new TreeSet<>(status.refused().keySet()));
         } else if (!status.rolledBack().isEmpty()) {
             return store(State.DOWN, "the state of " + new TreeSet<>(status.rolledBack()) + " is too old");
         } else if (voters != null && !voters.missing().isEmpty()) {

@@ -1,13 +1,12 @@
 package dev.handover.ops;
 
-import java.util.Optional;
-import dev.handover.continuity.Dependencies;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.OutcomeUnknownException;
 import dev.handover.Redundancy;
 import dev.handover.Registration;
 import dev.handover.Role;
+import dev.handover.continuity.Dependencies;
 import dev.handover.event.HaEvent;
 import dev.handover.guard.GuardRegistry;
 import dev.handover.leadership.Leadership;
@@ -28,6 +27,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -434,7 +434,13 @@ public final class OpsModel implements AutoCloseable {
         if (now.isPresent() != outage) {
             outage = now.isPresent();
             String text = now.map(reason -> "not ready: " + reason).orElse("nothing critical is known to be down");
-            timeline.add(Instant.now(), outage ? OpsLevel.BAD : OpsLevel.OK, "dependency", node.id().value(), text, null);
+            timeline.add(
+                    Instant.now(),
+                    outage ? OpsLevel.BAD : OpsLevel.OK,
+                    "dependency",
+                    node.id().value(),
+                    text,
+                    null);
         }
     }
 

@@ -8,8 +8,11 @@ import dev.handover.Registration;
 import dev.handover.continuity.Dependency.Kind;
 import dev.handover.continuity.Dependency.State;
 import dev.handover.guard.EndpointGroup;
+import dev.handover.guard.EndpointGroupBuilder;
 import dev.handover.guard.Guard;
+import dev.handover.guard.GuardBuilder;
 import dev.handover.guard.GuardRegistry;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.regex.Matcher;
@@ -18,8 +21,29 @@ import org.junit.jupiter.api.Test;
 
 class DependenciesTest {
     private static final String[] PIECES = {
-        "\"", "\\", "]", "<b>", "&lt;", "#35;", "%%{init}%%", "`", "*", "_", "$$", "fa:fa-x", "direction TB", "www.a.b",
-        "1. ", "- ", "end", "ü", "\uD83D\uDE00", ";", "-->", " ", "a"
+        "\"",
+        "\\",
+        "]",
+        "<b>",
+        "&lt;",
+        "#35;",
+        "%%{init}%%",
+        "`",
+        "*",
+        "_",
+        "$$",
+        "fa:fa-x",
+        "direction TB",
+        "www.a.b",
+        "1. ",
+        "- ",
+        "end",
+        "ü",
+        "\uD83D\uDE00",
+        ";",
+        "-->",
+        " ",
+        "a"
     };
 
     private final Dependencies dependencies = Dependencies.withoutNode("a");
@@ -34,7 +58,8 @@ class DependenciesTest {
         dependencies.add(down(Guard.named("ratings").build()));
         assertThat(dependencies.outage()).isEmpty();
 
-        Registration added = dependencies.add(down(Guard.named("payments").critical().build()));
+        Registration added =
+                dependencies.add(down(Guard.named("payments").critical().build()));
         assertThat(dependencies.outage())
                 .contains("critical guard 'payments' is down: its circuit breaker was opened by hand");
 
@@ -49,7 +74,11 @@ class DependenciesTest {
         dependencies.add(Kind.GUARD, "payments", "refunds");
         dependencies.add(Kind.GUARD, "paymnets", "vouchers");
         dependencies.add(down(Guard.named("payments").in(registry).build()), "checkout");
-        EndpointGroup.<String>named("stock").endpoint("a", "a").critical().in(registry).build();
+        EndpointGroup.<String>named("stock")
+                .endpoint("a", "a")
+                .critical()
+                .in(registry)
+                .build();
 
         assertThat(dependencies.list())
                 .extracting(Dependency::name, Dependency::critical, Dependency::state, Dependency::stops)
@@ -57,6 +86,49 @@ class DependenciesTest {
                         tuple("payments", false, State.DOWN, List.of("checkout", "refunds")),
                         tuple("paymnets", false, State.UNKNOWN, List.of("vouchers")),
                         tuple("stock", true, State.UNKNOWN, List.of()));
+    }
+
+    @Test
+    void shouldEndTheRiskOfAMissingTimeLimitWithItsRemedy() {
+        GuardRegistry before = GuardRegistry.create();
+        GuardRegistry after = GuardRegistry.create();
+        Guard.named("payments").critical().withoutTimeLimit().in(before).build();
+        Guard.named("payments")
+                .critical()
+                .withoutTimeLimit()
+                .timeLimit(Duration.ofSeconds(2))
+                .in(after)
+                .build();
+        stock().in(before).build();
+        stock().guard(guard -> guard.timeLimit(Duration.ofSeconds(2))).in(after).build();
+
+        assertThat(DependencyProfile.risks("a", Watched.in(before).stream()))
+                .extracting(Risk::remedy)
+                .satisfiesExactly(
+                        group -> assertThat(group).endsWith(".guard(guard -> guard.timeLimit(Duration.ofSeconds(2)))"),
+                        guard -> assertThat(guard).contains(" .timeLimit(Duration.ofSeconds(2)),"));
+        assertThat(DependencyProfile.risks("a", Watched.in(after).stream())).isEmpty();
+    }
+
+    private static EndpointGroupBuilder<String> stock() {
+        return EndpointGroup.<String>named("stock")
+                .endpoint("a", "a")
+                .critical()
+                .guard(GuardBuilder::withoutTimeLimit);
+    }
+
+    @Test
+    void shouldReadWhatWasPublishedAndSkipWhatItDoesNotKnow() {
+        Random random = new Random(2);
+        for (int round = 0; round < 500; round++) {
+            String text = PIECES[random.nextInt(PIECES.length)] + PIECES[random.nextInt(PIECES.length)];
+            Kind kind = Kind.values()[random.nextInt(Kind.values().length)];
+            Dependency one = new Dependency(kind, text, random.nextBoolean(), State.UP, "", List.of(text + "\t\n"));
+
+            assertThat(DependencyProfile.decode("QUEUE\tq\tcritical\nLOG\n" + DependencyProfile.encode(List.of(one))))
+                    .extracting(Dependency::kind, Dependency::name, Dependency::critical, Dependency::stops)
+                    .containsExactly(tuple(kind, text, one.critical(), List.of(text + "  ")));
+        }
     }
 
     @Test
@@ -74,7 +146,8 @@ class DependenciesTest {
             Dependencies one = Dependencies.withoutNode("a");
             one.add(Kind.GUARD, "two\nlines", text + "x");
 
-            Matcher label = Pattern.compile("(?m)^  f0\\(\\[\"([\\w .#;-]+)\"]\\)$").matcher(one.toMermaid());
+            Matcher label =
+                    Pattern.compile("(?m)^  f0\\(\\[\"([\\w .#;-]+)\"]\\)$").matcher(one.toMermaid());
             assertThat(label.find()).as(one.toMermaid()).isTrue();
             assertThat(label.group(1)).doesNotContain("direction ", "www.", "_", "--", ". ");
             assertThat(decoded("#(\\d+);", 10, label.group(1))).isEqualTo(text + "x");
@@ -84,13 +157,15 @@ class DependenciesTest {
             String stops = json.substring(json.indexOf("\"stops\":[\"") + 10, json.length() - "\"]}]}".length());
             assertThat(json).matches("[ -~]*").doesNotContain("<", ">", "&");
             assertThat(stops).matches("([^\"\\\\]|\\\\[\"\\\\u])*");
-            assertThat(decoded("\\\\u(\\p{XDigit}{4})", 16, stops).replaceAll("\\\\(.)", "$1")).isEqualTo(text + "x");
+            assertThat(decoded("\\\\u(\\p{XDigit}{4})", 16, stops).replaceAll("\\\\(.)", "$1"))
+                    .isEqualTo(text + "x");
         }
     }
 
     private static String decoded(String escape, int radix, String text) {
         return Pattern.compile(escape)
                 .matcher(text)
-                .replaceAll(code -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), radix))));
+                .replaceAll(
+                        code -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), radix))));
     }
 }
