@@ -68,6 +68,10 @@ import org.springframework.util.unit.DataSize;
  * @param readLeases How long the leader may answer linearizable reads without asking the other replicas. This relies on
  *     clocks. Off by default.
  * @param learner Whether this node only follows and answers reads. It is then never in sync and never leads.
+ * @param zone Zone of this node, such as a data centre or rack. Replicas in one zone are reported as a risk. None by
+ *     default.
+ * @param host Name of the machine on which this node runs, if its virtual machine shares it with others. Replicas on
+ *     one host are reported as a risk. By default, nodes on one kernel count as being on one host.
  * @param maxCommandSize Largest size of a command; 1 MB by default. Must be the same on every node.
  * @param maxPendingCommands Largest number of commands and reads in progress, for each group; further ones are refused.
  *     16384 by default.
@@ -115,6 +119,8 @@ record HandoverProperties(
         @Nullable Duration heartbeat,
         @Nullable Duration readLeases,
         @Nullable Boolean learner,
+        @Nullable String zone,
+        @Nullable String host,
         @Nullable DataSize maxCommandSize,
         @Nullable Integer maxPendingCommands,
         @Nullable DataSize maxPendingSize,

@@ -1,7 +1,9 @@
 package dev.handover.spring;
 
+import dev.handover.coordination.MemberAttributes;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.storage.StorageOptions;
+import java.util.Map;
 import org.springframework.boot.context.properties.PropertyMapper;
 import org.springframework.util.unit.DataSize;
 
@@ -21,6 +23,8 @@ final class NodeSettings {
         map.from(properties::minInSync).to(builder::minInSync);
         map.from(properties::spare).to(builder::spare);
         map.from(properties::learner).to(builder::learner);
+        map.from(properties::zone).to(zone -> attribute(builder, MemberAttributes.ZONE, zone));
+        map.from(properties::host).to(host -> attribute(builder, MemberAttributes.HOST, host));
         map.from(properties::readLeases).to(builder::readLeases);
         map.from(properties::maxFeatureLevel).to(builder::maxFeatureLevel);
         map.from(properties::transferWhenSlow).to(builder::transferWhenSlow);
@@ -40,6 +44,12 @@ final class NodeSettings {
         map.from(properties::snapshotInterval).to(builder::snapshotInterval);
         builder.storage(
                 PropertyNames.checked("handover.storage", PropertyNames.NODE, () -> storage(properties.storage())));
+    }
+
+    private static void attribute(HaNode.Builder builder, String name, String value) {
+        if (!value.isBlank()) { // as from ${ZONE:}
+            PropertyNames.checked("handover." + name, Map.of(), () -> builder.attribute(name, value.strip()));
+        }
     }
 
     private static StorageOptions storage(HandoverProperties.Storage settings) {

@@ -69,6 +69,8 @@ class HandoverPropertiesTest {
                 "handover.heartbeat=40ms",
                 "handover.read-leases=600ms",
                 "handover.learner=true",
+                "handover.zone=south",
+                "handover.host=rack-7",
                 "handover.max-command-size=64KB",
                 "handover.max-pending-commands=100",
                 "handover.max-pending-size=1MB",
@@ -115,6 +117,7 @@ class HandoverPropertiesTest {
             NodeSettings.apply(bound, builder);
             assertThat(builder)
                     .hasFieldOrPropertyWithValue("transferWhenSlow", false)
+                    .hasFieldOrPropertyWithValue("attributes", Map.of("zone", "south", "host", "rack-7"))
                     .hasFieldOrPropertyWithValue("spare", 0);
             assertThat(context.getBean(HaNode.class).address()).hasToString("orders-1.example.com/<unresolved>:7199");
             assertThat(Continuity.of(context.getBean(HaNode.class)).targets())

@@ -1,6 +1,6 @@
 package dev.handover.election.zookeeper;
 
-import dev.handover.Expiring.Expiry;
+import dev.handover.Expiring;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
@@ -8,11 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.X509Certificate;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,15 +38,12 @@ import org.slf4j.Logger;
 public final class ZooKeeperTls {
     private static final Logger LOG = Loggers.of(ZooKeeperTls.class);
     private static final String NETTY_CLIENT = "org.apache.zookeeper.ClientCnxnSocketNetty";
-    private static final String RESTART = ", and restart the node";
 
     private final Map<String, String> properties;
-    private final List<X509Certificate> authorities;
-    private final List<Expiry> expiries;
+    private final CertificateEnds ends;
 
-    private ZooKeeperTls(Map<String, String> properties, List<X509Certificate> authorities, List<Expiry> expiries) {
-        this.authorities = authorities;
-        this.expiries = expiries;
+    private ZooKeeperTls(Map<String, String> properties, CertificateEnds ends) {
+        this.ends = ends;
         this.properties = Collections.unmodifiableMap(properties);
     }
 
@@ -83,15 +76,7 @@ public final class ZooKeeperTls {
             properties.put(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, NETTY_CLIENT);
             properties.put(names.getSslTruststoreLocationProperty(), absolute(trustStore));
             properties.put(names.getSslTruststorePasswdProperty(), password);
-            List<X509Certificate> authorities = certificates(loaded, false);
-            // Which of several authorities has signed the servers' certificates is not known here.
-            List<Expiry> last = authorities.stream()
-                    .max(Comparator.comparing(X509Certificate::getNotAfter))
-                    .map(one -> Expiry.of(
-                            "authority for ZooKeeper", one, "add a new authority to " + absolute(trustStore) + RESTART))
-                    .stream()
-                    .toList();
-            return new ZooKeeperTls(properties, authorities, last);
+            return new ZooKeeperTls(properties, new CertificateEnds(trustStore, password, null, ""));
         }
     }
 
@@ -105,23 +90,13 @@ public final class ZooKeeperTls {
      *     file and the remedy
      */
     public ZooKeeperTls key(Path keyStore, String password) throws IOException {
-        List<X509Certificate> chain = certificates(loaded("key store", keyStore, password, true), true);
-        List<Expiry> ends = new ArrayList<>(expiries);
-        if (!chain.isEmpty()) {
-            String remedy = "put a new certificate and key into " + absolute(keyStore) + RESTART;
-            ends.add(Expiry.of("certificate for ZooKeeper", chain.get(0), remedy));
-            Expiry.ofIssuers("authority for ZooKeeper", chain, authorities, "with another authority, " + remedy)
-                    .stream()
-                    .filter(issuer ->
-                            expiries.stream().noneMatch(known -> known.what().equals(issuer.what())))
-                    .forEach(ends::add);
-        }
+        loaded("key store", keyStore, password, true);
         try (ClientX509Util names = new ClientX509Util()) {
             X509Util.createKeyManager(absolute(keyStore), password, null);
             Map<String, String> more = new LinkedHashMap<>(properties);
             more.put(names.getSslKeystoreLocationProperty(), absolute(keyStore));
             more.put(names.getSslKeystorePasswdProperty(), password);
-            return new ZooKeeperTls(more, authorities, List.copyOf(ends));
+            return new ZooKeeperTls(more, ends.withKey(keyStore, password));
         } catch (X509Exception.KeyManagerException e) {
             throw new IOException(
                     "the private key in key store " + keyStore + " cannot be used ("
@@ -130,30 +105,8 @@ public final class ZooKeeperTls {
         }
     }
 
-    /** Returns when the certificates end that the files had when they were read. */
-    List<Expiry> expiries() {
-        return expiries;
-    }
-
-    /** Returns the chain of the first key, or all certificates without a key. */
-    private static List<X509Certificate> certificates(KeyStore store, boolean ofKey) {
-        List<Certificate> found = new ArrayList<>();
-        try {
-            for (String alias : Collections.list(store.aliases())) {
-                Certificate[] chain = store.getCertificateChain(alias);
-                if (ofKey && chain != null && found.isEmpty()) {
-                    found.addAll(List.of(chain));
-                } else if (!ofKey && store.isCertificateEntry(alias)) {
-                    found.add(store.getCertificate(alias));
-                }
-            }
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("a store that has been loaded knows its entries", e);
-        }
-        return found.stream()
-                .filter(X509Certificate.class::isInstance)
-                .map(X509Certificate.class::cast)
-                .toList();
+    List<Expiring.Expiry> expiries() {
+        return ends.expiries();
     }
 
     /** Returns ZooKeeper's settings with this TLS, for a client of your own. */

@@ -9,6 +9,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Expiring;
+import dev.handover.NodeId;
 import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.Reachability;
 import dev.handover.election.LeaderElection;
@@ -16,7 +18,12 @@ import dev.handover.leadership.Leadership;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -71,6 +78,39 @@ class ZooKeeperTlsTest {
             next = told.poll(SOON_SECONDS, SECONDS);
         }
         throw new AssertionError("last was " + last);
+    }
+
+    @Test
+    void shouldKnowWhenItsCertificatesEndAlsoAfterTheyWereReplaced() throws Exception {
+        Path keys = Files.copy(store("client"), directory.resolve("replaced.p12"));
+        ZooKeeperTls tls = ZooKeeperTls.trusting(store("ca"), PASSWORD).key(keys, PASSWORD);
+        try (ZooKeeperConfigurationStore store =
+                ZooKeeperConfigurationStore.builder(servers()).tls(tls).build()) {
+            Expiring ofNode = (Expiring) store.forNode(NodeId.of("a"), "default");
+            List<Expiring.Expiry> ends = ofNode.expiries();
+            assertThat(ends).hasSize(2);
+            assertThat(ends.get(0).what()).startsWith("authority for ZooKeeper CN=");
+            assertThat(ends.get(1).end())
+                    .isEqualTo(certificate("client").getNotAfter().toInstant());
+            assertThat(ends.get(1).remedy()).startsWith("put a new certificate and key into " + keys);
+
+            Files.copy(store("server"), keys, StandardCopyOption.REPLACE_EXISTING);
+            Files.setLastModifiedTime(keys, FileTime.fromMillis(1000));
+
+            assertThat(ofNode.expiries().get(1).what())
+                    .isNotEqualTo(ends.get(1).what())
+                    .endsWith(certificate("server").getSubjectX500Principal().getName());
+        }
+    }
+
+    private static X509Certificate certificate(String name) throws Exception {
+        KeyStore keys = KeyStore.getInstance(store(name).toFile(), PASSWORD.toCharArray());
+        for (String alias : Collections.list(keys.aliases())) {
+            if (keys.isKeyEntry(alias)) {
+                return (X509Certificate) keys.getCertificate(alias);
+            }
+        }
+        throw new AssertionError(name + " has no key");
     }
 
     @Test

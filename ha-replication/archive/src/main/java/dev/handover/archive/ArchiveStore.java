@@ -82,8 +82,8 @@ public interface ArchiveStore extends AutoCloseable {
     default void removeAbandoned() throws IOException {}
 
     /**
-     * Returns where the objects are, as {@link ArchiveStores#open} and {@code ha-admin} take it. Nodes publish it, so it
-     * must contain no secret. The default is the name of the class, in parentheses.
+     * Returns where the objects are, as {@link ArchiveStores#open} and {@code ha-admin} take it. Nodes publish it, so
+     * it must contain no secret. The default is the name of the class, in parentheses.
      */
     default String location() {
         return "(" + getClass().getName() + ")";

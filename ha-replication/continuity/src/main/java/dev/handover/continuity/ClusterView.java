@@ -45,7 +45,9 @@ final class ClusterView {
     }
 
     synchronized void continueFrom(Profile former) {
-        mixedSince = former.part(VersionRisks.SINCE).orElse(mixedSince);
+        if (host.clockMillis() - former.written().toEpochMilli() < 2 * HOUR_MILLIS) { // a restart, not a long stop
+            mixedSince = former.part(VersionRisks.SINCE).orElse(mixedSince);
+        }
     }
 
     /** Returns since when this node has seen different versions at every read; empty if it did not at the last. */

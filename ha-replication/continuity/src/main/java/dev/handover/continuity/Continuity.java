@@ -229,8 +229,8 @@ public final class Continuity {
 
     /**
      * Returns what would hurt if something failed now, in the whole cluster, the worst first ({@code docs/risks.md}).
-     * A node reads the profiles of the others for it, and waits up to 5 s. If the store does not answer, that is a risk,
-     * and the profiles that were read last are used.
+     * A node reads the profiles of the others for it, and waits up to 5 s. If the store does not answer, that is a
+     * risk, and the profiles that were read last are used.
      *
      * @throws IllegalStateException as {@link #proofs()}, and after {@link #read} instead of {@link #readAll}
      */

@@ -3,12 +3,14 @@ package dev.handover.continuity;
 import dev.handover.NodeId;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Predicts when the disk of a data directory is full. Pure, and for one thread at a time.
  *
  * <p>Six hours cannot tell a trend from the rising part of a daily cycle. They count only if the disk would be full
- * before the cycle ends. Growth through more than a whole day counts for a month ahead.
+ * before the cycle ends. Growth through more than a whole day counts for a week ahead, because new logs also grow
+ * until their first compaction. Growth over five days counts for a month.
  */
 final class DiskTrend {
     private static final int DAY = 24;
@@ -21,7 +23,7 @@ final class DiskTrend {
     /** The free space with a negative sign, so that it rises as the disk fills. */
     private final Floors used = new Floors(Duration.ofHours(1), 8 * DAY);
 
-    private final Floors free = new Floors(Duration.ofHours(1), 1);
+    private final Floors free = new Floors(Duration.ofHours(1), 2);
 
     /** @param reserveBytes free space at which the disk counts as full */
     DiskTrend(NodeId node, String directory, long reserveBytes) {
@@ -41,20 +43,25 @@ final class DiskTrend {
                             + ". As a leader, the node refuses commands when its log needs another file",
                     "free space"));
         }
-        long most = -used.last().orElse(-freeBytes);
-        double room = (freeBytes > most
-                ? coarse(freeBytes - reserveBytes)
-                : free.last().orElse(most) - reserveBytes);
-        return Growth.steady(used.rises(1, 7), 6)
+        long most = Math.max(-used.ago(1).orElse(-freeBytes), coarse(freeBytes));
+        // The disk is full when the peaks reach the reserve. A swing in only one of two hours was a step.
+        double room = Math.max(0, most - Math.min(swing(1), swing(2)) - reserveBytes);
+        return Growth.mostly(used.rises(1, 7), 6)
                 .filter(growth -> room / growth.slow() <= DAY)
-                .or(() -> Growth.steady(used.rises(4, 8), 7).filter(growth -> growth.hoursFor(room) <= MONTH))
-                .or(() -> Growth.onTheWhole(used.rises(DAY, 8), 3).filter(growth -> growth.hoursFor(room) <= MONTH))
+                .or(() -> Growth.steady(used.rises(4, 8), 7).filter(growth -> room / growth.slow() <= WEEK))
+                .or(() -> Growth.onTheWhole(used.rises(DAY, 8), 4).filter(growth -> growth.hoursFor(room) <= MONTH))
                 .map(growth -> risk(
                         growth.hoursFor(room) <= WEEK ? Risk.Severity.CRITICAL : Risk.Severity.WARNING,
-                        "the disk is full in " + growth.timeFor(room) + ": " + RiskWords.bytes(Math.max(0, room))
+                        "the disk is full in " + growth.timeFor(room) + ": " + RiskWords.bytes(room)
                                 + " are left, and it fills by " + RiskWords.bytes(growth.usual() * DAY)
                                 + " a day. The node then refuses commands or stops",
                         "free " + RiskWords.bytes(growth.fast() * (MONTH + WEEK) - room) + " or more"));
+    }
+
+    /** Returns the difference between the most and the least free space in a past hour; 0 if it is not known. */
+    private long swing(int hoursAgo) {
+        OptionalLong least = free.ago(hoursAgo);
+        return least.isEmpty() ? 0 : -used.ago(hoursAgo).orElseThrow() - least.getAsLong();
     }
 
     /** Rounds down by up to an eighth, so that the text does not change with each sample. */

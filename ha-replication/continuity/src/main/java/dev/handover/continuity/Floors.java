@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -65,10 +64,10 @@ final class Floors {
         return rises.stream().mapToDouble(Double::doubleValue).toArray();
     }
 
-    /** Returns the floor of the last period that is over; empty if there is none. */
-    OptionalLong last() {
-        Map.Entry<Long, Long> last = floors.isEmpty() ? null : floors.lowerEntry(floors.lastKey());
-        return last == null ? OptionalLong.empty() : OptionalLong.of(last.getValue());
+    /** Returns the floor of a period, of which 1 is the last one that is over; empty if it has no samples. */
+    OptionalLong ago(int periods) {
+        Long floor = floors.isEmpty() ? null : floors.get(floors.lastKey() - periods);
+        return floor == null ? OptionalLong.empty() : OptionalLong.of(floor);
     }
 
     /** Returns the floors of the periods that are over, as text. */

@@ -28,6 +28,11 @@ record Growth(double slow, double usual, double fast) {
                 .map(growth -> new Growth(Math.min(growth.slow, mean), Math.min(growth.usual, mean), growth.fast));
     }
 
+    /** Returns the growth if there are enough rises, and all but the lowest quarter of them are above zero. */
+    static Optional<Growth> mostly(double[] rises, int least) {
+        return of(rises, least).filter(growth -> growth.slow > 0);
+    }
+
     private static Optional<Growth> of(double[] rises, int least) {
         if (rises.length < least) {
             return Optional.empty();

@@ -7,8 +7,8 @@ import java.util.Optional;
 /**
  * Finds a heap whose use after garbage collections only grows. Pure, and for one thread at a time.
  *
- * <p>A cache that warms up levels off, and the daily load falls again within 18 hours, so neither counts. Growth of one
- * hour counts only if the heap is nearly used up.
+ * <p>A cache that warms up levels off, and the load falls again within a day, so neither counts. Growth for less than a
+ * day counts only if the heap is nearly used up.
  */
 final class HeapTrend {
     /** Share of the heap from which collections take most of the time. */
@@ -21,7 +21,7 @@ final class HeapTrend {
 
     private final NodeId node;
     private final long pid;
-    private final Floors used = new Floors(Duration.ofMinutes(10), 7 * 18);
+    private final Floors used = new Floors(Duration.ofMinutes(10), 10 * 18);
 
     HeapTrend(NodeId node, long pid) {
         this.node = node;
@@ -31,14 +31,16 @@ final class HeapTrend {
     /** Adds a sample and returns the risk. Its text changes at most every ten minutes. */
     Optional<Risk> sample(long millis, long usedBytes, long maxBytes) {
         used.add(millis, usedBytes);
-        long floor = used.last().orElse(usedBytes);
+        long floor = used.ago(1).orElse(usedBytes);
         if (usedBytes < floor - floor / 4) {
             return Optional.empty(); // memory was released
         }
         double room = Math.max(0, FULL * maxBytes - floor);
-        return Growth.steady(used.rises(1, 7), 6)
+        return Growth.mostly(used.rises(1, 7), 6)
                 .filter(growth -> floor >= NEARLY_FULL * maxBytes && room / growth.slow() <= SOON_HOURS)
-                .or(() -> Growth.steady(used.rises(18, 7), 6).filter(growth -> room / growth.slow() <= WEEK_HOURS))
+                .or(() -> Growth.mostly(used.rises(6, 7), 6)
+                        .filter(growth -> floor >= NEARLY_FULL * maxBytes && room / growth.slow() <= 3 * SOON_HOURS))
+                .or(() -> Growth.steady(used.rises(18, 10), 9).filter(growth -> room / growth.slow() <= WEEK_HOURS))
                 .map(growth -> new Risk(
                         Risk.Kind.HEAP_GROWS,
                         growth.hoursFor(room) <= DAY_HOURS ? Risk.Severity.CRITICAL : Risk.Severity.WARNING,

@@ -15,6 +15,7 @@ import java.util.Map;
 final class LagTrends {
     private static final Duration PERIOD = Duration.ofMinutes(3);
     private static final int RISES = 5;
+    /** Growth in a quarter of an hour below which it can be jitter. */
     private static final long LEAST_ENTRIES = 1000;
 
     private record Replica(GroupId group, NodeId node, boolean applying) {}
@@ -36,9 +37,10 @@ final class LagTrends {
             Floors floors = known == null ? new Floors(PERIOD, RISES + 1) : known;
             next.put(replica, floors);
             floors.add(millis, lag.entries());
-            long floor = floors.last().orElse(0);
-            if (floor >= LEAST_ENTRIES && lag.entries() >= floor) {
+            long floor = floors.ago(1).orElse(0);
+            if (lag.entries() >= floor) {
                 Growth.steady(floors.rises(1, RISES + 1), RISES)
+                        .filter(growth -> growth.slow() / 4 >= LEAST_ENTRIES)
                         .ifPresent(growth -> risks.add(risk(replica, floor, growth)));
             }
         }

@@ -85,22 +85,20 @@ final class NodeProfiles implements Profiles.Source, AutoCloseable {
         if (now == null) {
             return;
         }
-        try {
-            if (changed || System.nanoTime() - lookedNanos >= LOOK_NANOS) {
-                look(now);
-                now.view().readHourly();
-            } else {
-                publish(now);
-            }
-        } finally {
-            tick.in(TICK_NANOS); // not before, so that a supplier that hangs holds one thread only
+        tick.in(TICK_NANOS);
+        if (changed || System.nanoTime() - lookedNanos >= LOOK_NANOS) {
+            changed = false;
+            lookedNanos = System.nanoTime();
+            lookSoon(now);
+            now.view().readHourly();
+        } else {
+            publish(now); // the last write may have failed
         }
     }
 
     private void look(Started now) {
-        changed = false;
-        lookedNanos = System.nanoTime();
         synchronized (looking) {
+            nextLook.set(null);
             own = now.maker().make();
         }
         publish(now);
@@ -113,15 +111,16 @@ final class NodeProfiles implements Profiles.Source, AutoCloseable {
         if (planned != null) {
             return planned;
         }
-        return looked.completeAsync(
-                () -> {
-                    synchronized (looking) {
-                        nextLook.set(null);
-                        look(now);
-                    }
-                    return null;
-                },
-                Timers.SHARED);
+        Timers.SHARED.execute(() -> {
+            try {
+                look(now);
+                looked.complete(null);
+            } catch (RuntimeException e) {
+                LOG.warn("[{}] cannot make its profile", self, e);
+                looked.completeExceptionally(e);
+            }
+        });
+        return looked;
     }
 
     private void publish(Started now) {

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored form of a {@link Profile}: lines of flat JSON. The first describes the node, and each further one is a risk
- * or a part. Fields and lines that this release does not know are ignored.
+ * The stored form of a {@link Profile}: lines of flat JSON. The first describes the node, and each further one is a
+ * risk or a part. Fields and lines that this release does not know are ignored.
  *
  * <pre>
  * {"node":"a","started":1767225600000,"written":1767225601000,"host":"host1",...}

@@ -4,6 +4,7 @@ import dev.handover.GroupId;
 import dev.handover.coordination.MemberAttributes;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ final class ProfileMaker {
     private final HeapTrend heap;
     private final LagTrends lags;
     private @Nullable Machine machine;
+    private @Nullable FileStore fileStore;
     private List<Risk> before = List.of();
 
     ProfileMaker(ProfileHost host, Contributions contributions) {
@@ -95,8 +97,9 @@ final class ProfileMaker {
         risks.addAll(ExpiryRisks.of(setup.node(), contributions.presentExpiries(), now));
         risks.addAll(lags.sample(now.toEpochMilli(), host.lags()));
         try {
-            long free = Files.getFileStore(setup.dataDirectory()).getUsableSpace();
-            disk.sample(now.toEpochMilli(), free).ifPresent(risks::add);
+            FileStore files = fileStore == null ? Files.getFileStore(setup.dataDirectory()) : fileStore;
+            fileStore = files;
+            disk.sample(now.toEpochMilli(), files.getUsableSpace()).ifPresent(risks::add);
         } catch (IOException e) { // the logs report a disk that fails
             LOG.debug("[{}] the free space is not known: {}", setup.node(), e.toString());
         }

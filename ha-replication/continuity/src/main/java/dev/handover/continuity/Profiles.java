@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  * Continuity.of(node).profiles().expiring(() -> List.of(new Expiry("licence", end, "order another one")));
  * }</pre>
  *
- * <p>A node calls the suppliers every ten seconds, one at a time, on a thread that serves no command. They should return
- * at once. If one throws, the exception is logged and its last result stays in use. The profile is written to the
- * configuration store when it differs from the stored one, so results should not change more often than they must. A
- * profile has at most 128 KiB; the largest parts are left out of a larger one, with a warning. Any thread may call the
- * methods.
+ * <p>A node calls the suppliers every ten seconds, one at a time, on a thread that serves no command. They should
+ * return at once. If one throws, the exception is logged and its last result stays in use. The profile is written to
+ * the configuration store when it differs from the stored one, so results should not change more often than they must.
+ * A profile has at most 128 KiB; the largest parts are left out of a larger one, with a warning. Any thread may call
+ * the methods.
  */
 public final class Profiles {
     /** Provides the state of a cluster. */

@@ -11,6 +11,7 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -86,6 +87,12 @@ class DrilledProcessesTest {
     void shouldSurviveTheEndAndTheIsolationOfItsLeader() throws Exception {
         office.awaitDraws();
         String leader = leader();
+        for (String kind : List.of("exit", "isolate")) {
+            String remedy = "ha-admin drill --group tickets --kind " + kind + " " + String.join(" ", store) + "\n";
+            office.await(
+                    "a risk asks for it",
+                    () -> Ran.command("", "risks", store).out().contains(remedy));
+        }
 
         Ran exit = drill("exit");
 
@@ -106,6 +113,9 @@ class DrilledProcessesTest {
         assertThat(Ran.command("", "proofs", store).out())
                 .containsPattern("leader process killed: measured \\(drill\\), [0-9]+ ms, 0 lost")
                 .containsPattern("machine or network gone: measured \\(drill\\), [0-9.]+ m?s, 0 lost");
+        assertThat(Ran.command("", "risks", store).out())
+                .contains("--kind hand-over")
+                .doesNotContain("--kind exit", "--kind isolate");
     }
 
     @Test

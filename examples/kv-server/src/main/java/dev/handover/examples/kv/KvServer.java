@@ -140,6 +140,10 @@ final class KvServer implements AutoCloseable {
         if (spare != null) {
             settings.spare(spare);
         }
+        String zone = options.zone();
+        if (zone != null) {
+            settings.zone(zone);
+        }
         ArchiveSettings archive = options.archive();
         if (archive != null) {
             settings.archive(archive);

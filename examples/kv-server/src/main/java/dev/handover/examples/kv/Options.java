@@ -6,6 +6,7 @@ import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.ArchiveStores;
+import dev.handover.coordination.MemberAttributes;
 import dev.handover.election.zookeeper.ConnectStrings;
 import dev.handover.election.zookeeper.ZooKeeperAccess;
 import dev.handover.io.IoErrors;
@@ -44,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  * @param spare number of in-sync replicas that a write does not wait for; null for the group's default
  * @param learner it follows, is never in sync and never leads
  * @param priority how much this node should lead
+ * @param zone data centre or rack of this node; null if unknown
  * @param snapshotInterval a snapshot is taken so often if something has changed
  * @param snapshotMargin entries before the newest snapshot that stay in the log
  * @param ops where load balancers, Prometheus and people ask; null for nowhere
@@ -71,6 +73,7 @@ record Options(
         @Nullable Integer spare,
         boolean learner,
         int priority,
+        @Nullable String zone,
         Duration snapshotInterval,
         int snapshotMargin,
         @Nullable InetSocketAddress ops,
@@ -86,7 +89,7 @@ record Options(
                     + " | --zookeeper HOST:PORT[,...]|embedded[:PORT]"
                     + " [--zookeeper-username NAME --zookeeper-password FILE]"
                     + " [--timeout 5s] [--max-clients 10000] [--failure-timeout 500ms] [--min-in-sync 1] [--spare 0|1] [--learner no]"
-                    + " [--priority 0] [--snapshot-interval 60m] [--snapshot-margin 65536] [--segment-size 64m] [--disk-reserve 64m]"
+                    + " [--priority 0] [--zone NAME] [--snapshot-interval 60m] [--snapshot-margin 65536] [--segment-size 64m] [--disk-reserve 64m]"
                     + " [--ops HOST:PORT] [--ops-token FILE] [--ops-tls no] [--tls-certificate FILE --tls-key FILE --tls-trust FILE]"
                     + " [--archive STORE] [--archive-keys FILE] [--rehearse no]";
 
@@ -118,6 +121,7 @@ record Options(
               --learner yes|no        yes: this node follows and answers clients that have said READONLY, but is never in sync
                                       and never leads; default no
               --priority N            how much this node should lead, compared with the others, -1000 to 1000; default 0
+              --zone NAME             data centre or rack of this node; 'ha-admin risks' reports replicas in one zone; default none
               --snapshot-interval TIME  a snapshot is taken so often if something was written, and after 256 MiB of log;
                                       default 60m
               --snapshot-margin N     entries before the newest snapshot that stay in the log for nodes that were away;
@@ -160,6 +164,7 @@ record Options(
             "--spare",
             "--learner",
             "--priority",
+            "--zone",
             "--snapshot-interval",
             "--snapshot-margin",
             "--segment-size",
@@ -221,6 +226,7 @@ record Options(
                 values.containsKey("--spare") ? required(values, "--spare", value -> number(value, 0, 1)) : null,
                 optional(values, "--learner", "no", Options::yes),
                 optional(values, "--priority", "0", value -> number(value, -1000, 1000)),
+                values.containsKey("--zone") ? required(values, "--zone", Options::zone) : null,
                 optional(
                         values,
                         "--snapshot-interval",
@@ -236,6 +242,14 @@ record Options(
                 tls(values),
                 archive(values),
                 rehearse(values));
+    }
+
+    private static String zone(String value) {
+        if (value.isBlank()) {
+            throw new IllegalArgumentException("expected the name of a data centre or rack");
+        }
+        MemberAttributes.check(MemberAttributes.ZONE, value);
+        return value;
     }
 
     /** Returns the voters; null if the command line names a ZooKeeper instead. */

@@ -59,6 +59,8 @@ class OptionsTest {
         assertThat(options.minInSync()).isEqualTo(1);
         assertThat(options.learner()).isFalse();
         assertThat(with("--learner", "yes").learner()).isTrue();
+        assertThat(options.zone()).isNull();
+        assertThat(with("--zone", "north").zone()).isEqualTo("north");
         assertThat(options.priority()).isZero();
         assertThat(with("--priority", "-5").priority()).isEqualTo(-5);
         assertThat(options.snapshotInterval()).isEqualTo(Duration.ofHours(1));

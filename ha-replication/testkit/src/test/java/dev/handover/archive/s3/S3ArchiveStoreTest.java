@@ -189,6 +189,15 @@ class S3ArchiveStoreTest {
                 .isEqualTo(!inPath);
     }
 
+    @Test
+    void shouldPublishItsLocationWithoutPasswords() {
+        String whole = "s3://bucket/a%20b/?region=eu-west-1&endpoint=https://minio.test:9000&path-style=false";
+        assertThat(S3Location.parse(whole).url()).isEqualTo(whole);
+        assertThat(S3Location.parse("s3://user:secret@bucket/p?endpoint=http://user:secret@minio.test")
+                        .url())
+                .isEqualTo("s3://bucket/p/?endpoint=http://minio.test");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "endpoint=http://, is no URL",
