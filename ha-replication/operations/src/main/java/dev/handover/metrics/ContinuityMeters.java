@@ -6,6 +6,7 @@ import dev.handover.continuity.Failure;
 import dev.handover.continuity.GroupFigures;
 import dev.handover.continuity.Incident;
 import dev.handover.continuity.Proof;
+import dev.handover.continuity.Risk;
 import dev.handover.replication.HaNode;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -69,6 +70,23 @@ final class ContinuityMeters {
                 registry,
                 tags,
                 it -> seconds(it.continuity().clocks().spread())));
+        for (Risk.Severity severity : Risk.Severity.values()) {
+            meters.add(gauge(
+                    HandoverMeter.RISKS,
+                    node,
+                    registry,
+                    tags.and("severity", severity.id()),
+                    it -> risks(it, severity)));
+        }
+    }
+
+    private static double risks(HaNode node, Risk.Severity severity) {
+        return node.continuity()
+                .knownRisks()
+                .map(risks -> (double) risks.stream()
+                        .filter(risk -> risk.severity() == severity)
+                        .count())
+                .orElse(Double.NaN);
     }
 
     private static double seconds(@Nullable Duration time) {

@@ -238,6 +238,12 @@ enum HandoverMeter {
             "seconds",
             "largest difference between the clocks of two nodes; 0 while that is a second at most",
             "node"),
+    RISKS(
+            "handover.risks",
+            "",
+            "number of risks of the whole cluster that have this severity; NaN while they are not known",
+            "node",
+            "severity"),
     FAILURES(
             "handover.failures",
             "failures",
