@@ -139,9 +139,10 @@ public final class JdbcFence implements FencingGuard {
     }
 
     /**
-     * Returns whether the database answers, as of the last check. Never blocks. If the database has not answered for 5 s
-     * (half a second if it is critical), this starts another check, which validates a connection of the data source. The
-     * database is down after two failed checks in a row, after one that takes 5 s, and while the fence's guard says so.
+     * Returns whether the database answers, as of the last check. Never blocks. If the database has not answered for 5
+     * s (half a second if it is critical), this starts another check, which validates a connection of the data source.
+     * The database is down after two failed checks in a row, after one that takes 5 s, and while the fence's guard says
+     * so.
      */
     public ServiceStatus serviceStatus() {
         ServiceStatus checked = probe.status(isCritical());

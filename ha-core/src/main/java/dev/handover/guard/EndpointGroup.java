@@ -157,7 +157,9 @@ public final class EndpointGroup<T> implements AutoCloseable {
 
     /** Returns the groups that were built {@linkplain EndpointGroupBuilder#in in} a registry and are not closed. */
     public static List<EndpointGroup<?>> allIn(GuardRegistry registry) {
-        return registry.groups().stream().<EndpointGroup<?>>map(group -> (EndpointGroup<?>) group).toList();
+        return registry.groups().stream()
+                .<EndpointGroup<?>>map(group -> (EndpointGroup<?>) group)
+                .toList();
     }
 
     /** Returns the name of this group. */

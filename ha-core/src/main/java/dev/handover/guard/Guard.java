@@ -301,8 +301,8 @@ public final class Guard {
 
     /**
      * Returns whether the service works, and starts the {@linkplain GuardBuilder#probe probe} if it is due. Never
-     * blocks. The service is down while the circuit breaker is open. When the breaker's wait is over, it stays down until
-     * the probe succeeds. Without a probe it is unknown then, because only calls can close the breaker.
+     * blocks. The service is down while the circuit breaker is open. When the breaker's wait is over, it stays down
+     * until the probe succeeds. Without a probe it is unknown then, because only calls can close the breaker.
      */
     public ServiceStatus serviceStatus() {
         return layers.service.status(layers.status(), layers.limitNanos());

@@ -27,7 +27,6 @@ public final class GuardRegistry {
     private final RetryRegistry retries = RetryRegistry.ofDefaults();
     private final Map<String, Guard> guards = new TreeMap<>();
 
-
     /** Groups of endpoints. They are built on guards, which do not know their type. */
     private final List<AutoCloseable> groups = new CopyOnWriteArrayList<>();
 

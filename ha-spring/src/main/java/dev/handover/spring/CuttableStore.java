@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -155,6 +156,16 @@ final class CuttableStore implements ConfigurationStore {
     @Override
     public StoreDescription description() {
         return real.description();
+    }
+
+    @Override
+    public String adminOptions() {
+        return real.adminOptions();
+    }
+
+    @Override
+    public CompletableFuture<SortedMap<String, String>> servers() {
+        return real.servers();
     }
 
     @Override

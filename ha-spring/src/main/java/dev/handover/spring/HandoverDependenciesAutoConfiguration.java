@@ -26,7 +26,7 @@ public final class HandoverDependenciesAutoConfiguration {
     Dependencies handoverDependencies(ObjectProvider<HaNode> nodes) {
         HaNode node = nodes.getIfUnique();
         Continuity continuity = node == null ? null : node.continuity(); // null from a mock
-        return continuity == null ? Dependencies.withoutNode("of the application") : continuity.dependencies();
+        return continuity == null ? Dependencies.withoutNode("application") : continuity.dependencies();
     }
 
     @Bean

@@ -11,6 +11,7 @@ import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import dev.handover.GroupId;
+import dev.handover.guard.Guard;
 import dev.handover.replication.MailMachine;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.shared.SharedLock;
@@ -74,6 +75,9 @@ class SharedStatePageTest {
             shows(page, "shared state shared: locks", "billing: held by b");
             shows(page, "shared state shared: locks", HOSTILE + "\\nreports: held by a");
             shows(page, "outboxes orders", "134 B of 64.0 MiB");
+            nodes.modelA.dependencies().add(Guard.named("payments").critical().build(), HOSTILE);
+            shows(page, "dependencies guard payments", "stops without it: " + HOSTILE);
+            assertThat(page.locator("a[href='dependencies.mmd']").count()).isOne();
             assertThat(page.locator("img").count()).isZero();
             assertThat(page.evaluate("document.documentElement.scrollWidth <= window.innerWidth"))
                     .as("nothing sticks out")

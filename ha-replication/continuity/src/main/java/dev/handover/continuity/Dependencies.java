@@ -82,8 +82,8 @@ public final class Dependencies {
     }
 
     /**
-     * Returns the dependencies that a node has published in its profile. Their state is unknown. Of its logs, only those
-     * are there for which the application has named what stops.
+     * Returns the dependencies that a node has published in its profile. Their state is unknown. Of its logs, only
+     * those are there for which the application has named what stops.
      */
     public static List<Dependency> published(Profile profile) {
         return DependencyProfile.decode(profile.part(DependencyProfile.PART).orElse(""));
@@ -192,6 +192,7 @@ public final class Dependencies {
      */
     public Optional<String> outage() {
         List<Dependency> down = watched()
+                .filter(one -> one.kind() != Kind.ELECTION) // has no probe, and is never critical
                 .map(Watched::now)
                 .filter(one -> one.critical() && one.state() == State.DOWN)
                 .sorted(ORDER)

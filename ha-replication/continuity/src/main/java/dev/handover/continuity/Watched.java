@@ -12,6 +12,7 @@ import dev.handover.leadership.LeadershipSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -44,7 +45,7 @@ record Watched(
     }
 
     static Watched of(String name, LeadershipSource election, List<String> stops) {
-        return new Watched(Kind.ELECTION, name, false, false, () -> status(election.current()), stops);
+        return new Watched(Kind.ELECTION, name, false, false, () -> status(election), stops);
     }
 
     /** Returns the groups of a registry, and those of its guards that belong to no endpoint. */
@@ -71,16 +72,23 @@ record Watched(
         return guard.timeLimiter().isEmpty();
     }
 
-    private static ServiceStatus status(Leadership known) {
+    /** Does not call {@code isValid}, which may ask other nodes. */
+    private static ServiceStatus status(LeadershipSource election) {
+        Leadership known;
+        try {
+            known = election.current();
+        } catch (RuntimeException e) { // from a source of the application
+            return new ServiceStatus(
+                    ServiceStatus.State.UNKNOWN,
+                    "its source has thrown " + e.getClass().getName());
+        }
         if (known instanceof Leadership.Unsure unsure) {
             return new ServiceStatus(ServiceStatus.State.DOWN, "no leader is known: " + unsure.reason());
         }
-        if (known instanceof Leadership.Following following) {
-            return new ServiceStatus(ServiceStatus.State.UP, following.leader() + " leads");
-        }
-        return known instanceof Leadership.Leading leading && leading.isValid()
-                ? new ServiceStatus(ServiceStatus.State.UP, "this instance leads")
-                : new ServiceStatus(ServiceStatus.State.DOWN, "the leadership was not confirmed recently");
+        String leader = known instanceof Leadership.Following following
+                ? Objects.requireNonNullElse(following.leader(), "another instance")
+                : "this instance";
+        return new ServiceStatus(ServiceStatus.State.UP, leader + " leads");
     }
 
     Dependency now() {

@@ -424,13 +424,7 @@ public final class OpsModel implements AutoCloseable {
 
     /** Asks for critical dependencies that are down, which also starts their probes. */
     private void reportOutage() {
-        Optional<String> now;
-        try {
-            now = dependencies().outage();
-        } catch (RuntimeException e) { // from a leadership of the application
-            LOG.warn("{}: the state of the dependencies is not available", node.id(), e);
-            return;
-        }
+        Optional<String> now = dependencies().outage();
         if (now.isPresent() != outage) {
             outage = now.isPresent();
             String text = now.map(reason -> "not ready: " + reason).orElse("nothing critical is known to be down");

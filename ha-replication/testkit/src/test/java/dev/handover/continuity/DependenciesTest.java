@@ -12,9 +12,15 @@ import dev.handover.guard.EndpointGroupBuilder;
 import dev.handover.guard.Guard;
 import dev.handover.guard.GuardBuilder;
 import dev.handover.guard.GuardRegistry;
+import dev.handover.leadership.Leadership;
+import dev.handover.leadership.LeadershipSource;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -129,6 +135,29 @@ class DependenciesTest {
                     .extracting(Dependency::kind, Dependency::name, Dependency::critical, Dependency::stops)
                     .containsExactly(tuple(kind, text, one.critical(), List.of(text + "  ")));
         }
+    }
+
+    @Test
+    void shouldShowAnElectionWithoutLeavingTheService() {
+        AtomicReference<Supplier<Leadership>> known =
+                new AtomicReference<>(() -> new Leadership.Unsure(Instant.EPOCH, "no session"));
+        dependencies.add(
+                "billing",
+                (LeadershipSource) Proxy.newProxyInstance(
+                        getClass().getClassLoader(),
+                        new Class<?>[] {LeadershipSource.class},
+                        (proxy, method, arguments) -> known.get().get()),
+                "invoices");
+        assertThat(dependencies.list()).extracting(Dependency::state).containsExactly(State.DOWN);
+        assertThat(dependencies.outage()).isEmpty();
+
+        known.set(() -> new Leadership.Following("b", 2));
+        assertThat(dependencies.list()).extracting(Dependency::detail).containsExactly("b leads");
+
+        known.set(() -> {
+            throw new IllegalStateException("closed");
+        });
+        assertThat(dependencies.list()).extracting(Dependency::state).containsExactly(State.UNKNOWN);
     }
 
     @Test

@@ -85,7 +85,10 @@ record PlanFacts(List<Node> nodes, SortedMap<GroupId, Configuration> groups) {
                 .toList();
     }
 
-    /** Returns the groups that are restored on this node: those of which it is the first one with an archive, running nodes first. */
+    /**
+     * Returns the groups that are restored on this node: those of which it is the first one with an archive, running
+     * nodes first.
+     */
     SortedSet<GroupId> restoredOn(Node node) {
         SortedSet<GroupId> own = new TreeSet<>(node.archive() == null ? List.of() : node.groups());
         nodes.stream()

@@ -4,8 +4,6 @@ import static dev.handover.examples.admin.Markdown.code;
 import static dev.handover.examples.admin.Markdown.codes;
 import static dev.handover.examples.admin.Markdown.text;
 
-import dev.handover.continuity.Trouble;
-import java.util.stream.Stream;
 import dev.handover.NodeId;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Dependencies;
@@ -13,16 +11,18 @@ import dev.handover.continuity.Dependency;
 import dev.handover.continuity.Profile;
 import dev.handover.continuity.Proof;
 import dev.handover.continuity.Risk;
+import dev.handover.continuity.Trouble;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
- * Writes what the nodes have recorded and published. States, ages and trends are left out, so that the text changes only
- * with the cluster.
+ * Writes what the nodes have recorded and published. States, ages and trends are left out, so that the text changes
+ * only with the cluster.
  */
 final class PlanRecords {
     private final Markdown out;
@@ -116,8 +116,9 @@ final class PlanRecords {
         if (!perNode(List.of("trouble", "who is told", "nodes"), profile -> actions(profile, "tell"))) {
             out.paragraph("**The application tells no one.** Register a notification with `Continuity.tell`.");
         }
-        out.paragraph("A cluster that is lost cannot tell anyone, and who gets the alerts of your monitoring is not known"
-                + " here. Handover's alert rules for Prometheus are in its file `docs/prometheus/handover-rules.yml`.");
+        out.paragraph(
+                "A cluster that is lost cannot tell anyone, and who gets the alerts of your monitoring is not known"
+                        + " here. Handover's alert rules for Prometheus are in its file `docs/prometheus/handover-rules.yml`.");
         perNode(List.of("trouble", "automatic remedy", "nodes"), profile -> actions(profile, "on"));
         perNode(List.of("error budget", "target", "nodes"), profile -> lines(profile, "budgets", 2)
                 .map(budget -> List.of(text(budget[1]), text(budget[0]) + " %"))

@@ -3,10 +3,10 @@ package dev.handover.examples.admin;
 import static dev.handover.examples.admin.PlanReader.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.continuity.Profiles;
-import dev.handover.continuity.Trouble;
 import dev.handover.Await;
 import dev.handover.ProjectFiles;
+import dev.handover.continuity.Profiles;
+import dev.handover.continuity.Trouble;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,10 +78,17 @@ class PlanCommandTest {
             assertThat(section(plan, "Who is told")).contains("tells no one");
             Profiles profiles = cluster.node("a").continuity().profiles();
             profiles.part("budgets", () -> "99.9 good calls");
-            profiles.part("actions", () -> "tell " + Trouble.Kind.LEADER_LOST.id() + " the #ops pager\non new-kind shed load");
-            Await.until(PlannedCluster.LONG, () -> "they are published", () -> cluster.admin("plan").out().contains("pager"));
+            profiles.part(
+                    "actions",
+                    () -> "tell " + Trouble.Kind.LEADER_LOST.id() + " the #ops pager\non new-kind shed load");
+            Await.until(PlannedCluster.LONG, () -> "they are published", () -> cluster.admin("plan")
+                    .out()
+                    .contains("pager"));
             assertThat(section(cluster.plan(), "Who is told"))
-                    .contains("| leader lost | the \\#ops pager | `a` |", "| new-kind | shed load |", "| good calls | 99.9 % |")
+                    .contains(
+                            "| leader lost | the \\#ops pager | `a` |",
+                            "| new-kind | shed load |",
+                            "| good calls | 99.9 % |")
                     .doesNotContain("tells no one");
 
             cluster.stop("c");

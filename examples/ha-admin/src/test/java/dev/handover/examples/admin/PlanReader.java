@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Follows a section of a plan: types its commands into bash as they stand. Only {@code start NODE} and {@code stop NODE},
- * which the test has given to the plan, are done in this process.
+ * Follows a section of a plan: types its commands into bash as they stand. Only {@code start NODE} and {@code stop
+ * NODE}, which the test has given to the plan, are done in this process.
  */
 final class PlanReader implements AutoCloseable {
     static final String[] OPTIONS = {"--start", "start {node}", "--stop", "stop {node}"};

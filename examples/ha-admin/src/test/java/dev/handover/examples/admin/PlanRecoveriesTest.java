@@ -39,6 +39,7 @@ class PlanRecoveriesTest {
                 PlanReader stranger = new PlanReader(cluster, directory.resolve("work"))) {
             cluster.count(1);
             cluster.count(2);
+            cluster.awaitArchive();
             String plan = cluster.plan(PlanReader.OPTIONS);
             for (String node : nodes) {
                 cluster.loseDisk(node);

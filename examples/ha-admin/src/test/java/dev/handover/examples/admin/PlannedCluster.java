@@ -71,6 +71,9 @@ final class PlannedCluster implements AutoCloseable {
                 .start();
         nodes.put(name, node);
         node.continuity().dependencies().add(Guard.named("pay|<b>").critical().build(), "check*out*");
+        if (groups.size() > 1 && node.voterStatus().isPresent()) {
+            node.leadership("nightly"); // a group without commands
+        }
         for (GroupId group : groups) {
             AtomicInteger count = new AtomicInteger();
             node.join(group, command -> String.valueOf(count.incrementAndGet()).getBytes(US_ASCII));
@@ -123,6 +126,15 @@ final class PlannedCluster implements AutoCloseable {
                             || nodes.values().stream()
                                     .flatMap(node -> node.archiveStatus(group).stream())
                                     .anyMatch(status -> status.archivedIndex() >= last));
+        }
+    }
+
+    /** Waits until something of each group is archived, also of the one without commands. */
+    void awaitArchive() throws Exception {
+        for (GroupId group : nodes.values().iterator().next().groups()) {
+            Await.until(LONG, () -> group + " is archived", () -> nodes.values().stream()
+                    .flatMap(node -> node.archiveStatus(group).stream())
+                    .anyMatch(status -> status.archivedIndex() > 0));
         }
     }
 
