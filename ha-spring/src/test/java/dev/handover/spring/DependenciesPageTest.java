@@ -1,11 +1,13 @@
 package dev.handover.spring;
 
+import static dev.handover.spring.Downstream.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.FreePort;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ProjectFiles;
+import dev.handover.Repetitions;
 import dev.handover.continuity.Dependencies;
 import dev.handover.continuity.Dependency;
 import dev.handover.fencing.JdbcFence;
@@ -30,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +41,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The service of docs/dependencies.md: what its map says would stop does stop, and nothing else. */
 @Timeout(180)
+@Tag(Repetitions.LONG)
 class DependenciesPageTest {
     @TempDir
     Path directory;
@@ -91,7 +95,7 @@ class DependenciesPageTest {
             awaitWell();
 
             lose("ratings", ratingService::stop, 200);
-            Await.until("the diagram is that of the page", () -> {
+            await("the diagram is that of the page", () -> {
                 failing(); // keeps the breaker open
                 return get("/dependencies.mmd").body().equals(diagram());
             });
@@ -102,12 +106,12 @@ class DependenciesPageTest {
             assertThat(get("/ready?group=orders").body()).contains("critical guard 'payments' is down");
             assertThat(get("/status.json").body()).contains("guard payments", "stops without it: checkout");
             paymentService.start();
-            Await.until("ready again without any call", () -> get("/ready").statusCode() == 200);
+            await("ready again without any call", () -> get("/ready").statusCode() == 200);
             awaitWell();
 
             lose("billing", database::stop, 503);
             database.start();
-            Await.until("ready again without any call", () -> get("/ready").statusCode() == 200);
+            await("ready again without any call", () -> get("/ready").statusCode() == 200);
             awaitWell();
 
             Set<String> withoutLog = stops("orders");
@@ -144,26 +148,26 @@ class DependenciesPageTest {
     private void lose(String name, Runnable stop, int ready) {
         Set<String> predicted = stops(name);
         stop.run();
-        Await.until(name + " is down", () -> {
+        await(name + " is down", () -> {
             assertThat(failing()).containsAll(predicted);
             return entry(name).get("state").asString().equals("down");
         });
-        Await.until("only " + predicted + " fail", () -> failing().equals(predicted));
-        Await.until("/ready answers " + ready, () -> get("/ready").statusCode() == ready);
-        Await.until(
+        await("only " + predicted + " fail", () -> failing().equals(predicted));
+        await("/ready answers " + ready, () -> get("/ready").statusCode() == ready);
+        await(
                 "the instance lives and leads",
                 () -> get("/live").statusCode() + get("/leader").statusCode() == 400);
     }
 
     private void awaitWell() {
-        Await.until("everything works", () -> failing().isEmpty());
+        await("everything works", () -> failing().isEmpty());
         for (String name : List.of("payments", "ratings", "billing", "orders", "voters")) {
-            Await.until(
+            await(
                     name + " is up",
                     () -> failing().isEmpty()
                             && entry(name).get("state").asString().equals("up"));
         }
-        Await.until("the instance is ready", () -> get("/ready").statusCode() == 200);
+        await("the instance is ready", () -> get("/ready").statusCode() == 200);
     }
 
     private Set<String> failing() {

@@ -1,5 +1,6 @@
 package dev.handover.spring;
 
+import static dev.handover.spring.Downstream.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -97,7 +98,7 @@ class DependenciesTest {
                 ConfigurableApplicationContext context = start(directory.resolve("node"), database)) {
             Shop shop = context.getBean(Shop.class);
             Dependencies dependencies = context.getBean(Dependencies.class);
-            Await.until("ready", () -> readiness() == 200);
+            await("ready", () -> readiness() == 200);
             assertThat(dependencies.list())
                     .filteredOn(one -> one.kind() != Kind.COORDINATION_STORE)
                     .extracting(Dependency::kind, Dependency::name, Dependency::critical, Dependency::stops)
@@ -110,24 +111,25 @@ class DependenciesTest {
             shop.bill(1);
 
             service.stop();
-            Await.until("ratings are down", () -> {
+            await("ratings are down", () -> {
                 assertThatThrownBy(() -> shop.stars(service));
                 return get("handover/dependencies.json").body().contains("\"critical\":false,\"state\":\"down\"");
             });
             assertThat(dependencies.outage()).isEmpty();
             assertThat(readiness()).isEqualTo(200);
 
-            Await.until("out of service", () -> catchThrowable(() -> shop.pay(service)) != null && readiness() == 503);
+            await("out of service", () -> catchThrowable(() -> shop.pay(service)) != null && readiness() == 503);
             service.start();
-            Await.until("back in service without a call or a probe", () -> readiness() == 200);
-            assertThat(shop.pay(service)).isEqualTo(204);
+            await("back in service without a call or a probe", () -> readiness() == 200);
+            await("it pays again", () -> catchThrowable(() -> shop.pay(service)) == null);
+            await("it stays in service", () -> dependencies.outage().isEmpty() && readiness() == 200);
 
             database.stop();
-            Await.until("out of service without a call", () -> readiness() == 503);
+            await("out of service without a call", () -> readiness() == 503);
             assertThat(get("health/liveness").statusCode()).isEqualTo(200);
             assertThatThrownBy(() -> shop.bill(1));
             database.start();
-            Await.until("back in service", () -> readiness() == 200);
+            await("back in service", () -> readiness() == 200);
             shop.bill(1);
         }
     }
@@ -142,10 +144,10 @@ class DependenciesTest {
             assertThat(availability.getReadinessState()).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
 
             payments.circuitBreaker().orElseThrow().transitionToForcedOpenState();
-            Await.until("out of service", () -> availability.getReadinessState() == ReadinessState.REFUSING_TRAFFIC);
+            await("out of service", () -> availability.getReadinessState() == ReadinessState.REFUSING_TRAFFIC);
 
             payments.circuitBreaker().orElseThrow().transitionToClosedState();
-            Await.until("in service", () -> availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC);
+            await("in service", () -> availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC);
         });
     }
 

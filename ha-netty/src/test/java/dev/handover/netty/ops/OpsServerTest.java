@@ -3,6 +3,7 @@ package dev.handover.netty.ops;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.Registration;
 import dev.handover.Role;
 import dev.handover.guard.BreakerSettings;
@@ -104,6 +105,30 @@ class OpsServerTest {
 
     private static OpsServer leader() {
         return nodes.logA.status().role() == Role.LEADER ? a : b;
+    }
+
+    @Test
+    void shouldBeReadyUnlessACriticalDependencyIsDown() throws Exception {
+        Guard ratings = Guard.named("ratings").build();
+        Guard payments = Guard.named("payments").critical().build();
+        nodes.modelB.dependencies().add(ratings, "stars");
+        Registration added = nodes.modelB.guards(payments.registry());
+        try {
+            ratings.circuitBreaker().orElseThrow().transitionToForcedOpenState();
+            Await.until(
+                    Duration.ofSeconds(20),
+                    () -> "b is ready",
+                    () -> get(b, "/ready").statusCode() == 200);
+            assertThat(get(b, "/dependencies.json").body()).contains("\"state\":\"down\"", "\"stops\":[\"stars\"]");
+            assertThat(get(b, "/dependencies.mmd").body()).contains("ratings<br>guard<br>down", "g<br>log, critical");
+
+            payments.circuitBreaker().orElseThrow().transitionToForcedOpenState();
+            HttpResponse<String> ready = get(b, "/ready");
+            assertThat(ready.statusCode()).isEqualTo(503);
+            assertThat(ready.body()).contains("critical guard 'payments' is down");
+        } finally {
+            added.close();
+        }
     }
 
     @Test

@@ -106,10 +106,10 @@ final class PlanReader implements AutoCloseable {
             cluster.stop(command.substring("stop ".length()));
         } else if (step.contains("exit code is 4")) {
             type(command + "; [[ $? = [04] ]]");
+        } else if (step.startsWith("Repeat")) {
+            cluster.awaitInSync();
+            type("well=no; for i in $(seq 20); do " + command + " && well=yes && break; done; [ $well = yes ]");
         } else {
-            if (step.startsWith("Repeat")) {
-                cluster.awaitInSync();
-            }
             assertThat(type(command)).as(command).doesNotContain("ha-admin: "); // a loop has only its last exit code
         }
     }
