@@ -21,9 +21,12 @@ final class HeapTrend {
 
     private final NodeId node;
     private final long pid;
+    private final long heapBytes;
     private final Floors used = new Floors(Duration.ofMinutes(10), 10 * 18);
 
-    HeapTrend(NodeId node, long pid) {
+    /** @param heapBytes size of the whole heap, of which the samples may concern a part */
+    HeapTrend(NodeId node, long pid, long heapBytes) {
+        this.heapBytes = heapBytes;
         this.node = node;
         this.pid = pid;
     }
@@ -49,6 +52,6 @@ final class HeapTrend {
                                 + " are in use, and it only grows. The heap is full in " + growth.timeFor(room)
                                 + ". If the replicated state is the cause, all replicas fail at the same time",
                         "find what grows with 'jcmd " + pid + " GC.class_histogram', and release it. To gain time,"
-                                + " restart the node with -Xmx" + (2 * Math.max(1, maxBytes >> 20)) + "m"));
+                                + " restart the node with -Xmx" + (2 * Math.max(1, heapBytes >> 20)) + "m"));
     }
 }

@@ -41,7 +41,10 @@ final class ProfileMaker {
         setup = host.setup();
         started = Instant.ofEpochMilli(host.clockMillis());
         disk = new DiskTrend(setup.node(), setup.dataDirectory().toString(), setup.reserveBytes());
-        heap = new HeapTrend(setup.node(), ProcessHandle.current().pid());
+        heap = new HeapTrend(
+                setup.node(),
+                ProcessHandle.current().pid(),
+                Runtime.getRuntime().maxMemory());
         lags = new LagTrends(setup.adminOptions());
     }
 

@@ -32,7 +32,7 @@ final class SimulatedNode {
     private final double logPerMinute;
     private final double warmMinutes;
     private DiskTrend disk = new DiskTrend(NODE, "/data", RESERVE);
-    private HeapTrend heap = new HeapTrend(NODE, 1);
+    private HeapTrend heap = new HeapTrend(NODE, 1, HEAP);
     private LagTrends lags = new LagTrends("--voters LIST");
     private long minute;
     private long startedMinute;
@@ -82,7 +82,7 @@ final class SimulatedNode {
         String history = disk.stored();
         disk = new DiskTrend(NODE, "/data", RESERVE);
         disk.restore(history);
-        heap = new HeapTrend(NODE, 1);
+        heap = new HeapTrend(NODE, 1, HEAP);
         lags = new LagTrends("--voters LIST");
         images = images >= 600 * MIB ? 300 * MIB : images + 300 * MIB; // old ones are pruned
         startedMinute = minute;

@@ -122,7 +122,7 @@ class TrendsTest {
             fast.heapLeak = 8.0 * MIB;
             found(fast, 2 * HOUR, Risk.Kind.HEAP_GROWS, seed);
         }
-        HeapTrend trend = new HeapTrend(NodeId.of("a"), 4711);
+        HeapTrend trend = new HeapTrend(NodeId.of("a"), 4711, 2 * GIB);
         Random noise = new Random(1);
         Optional<Risk> risk = Optional.empty();
         for (int minute = 0; minute < 32 * HOUR; minute++) {

@@ -61,7 +61,10 @@ class HeapRiskTest {
         assertThat(Files.readString(output))
                 .as(collector)
                 .contains("steady: []", "released: []", "'jcmd " + process.pid() + " GC.class_histogram'")
-                .containsPattern("leaking: \\[warning: heap grows, node a: .* full in about [2-5] days");
+                .containsPattern(
+                        "leaking: \\[warning: heap grows, node a: .* full in about ([34][0-9] hours|[2-5] days)") // the
+                // part for old objects has 85 to 128 MiB
+                .containsPattern("-Xmx2[3-5][0-9]m");
     }
 
     /** Runs for 33 hours of its clock without a leak, and as long with one of 1 MiB an hour. */
