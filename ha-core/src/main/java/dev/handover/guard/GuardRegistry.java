@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /**
@@ -25,6 +26,9 @@ public final class GuardRegistry {
     private final TimeLimiterRegistry timeLimiters = TimeLimiterRegistry.of(TimeLimiterConfig.ofDefaults());
     private final RetryRegistry retries = RetryRegistry.ofDefaults();
     private final Map<String, Guard> guards = new TreeMap<>();
+
+    /** Groups of endpoints. They are built on guards, which do not know their type. */
+    private final List<AutoCloseable> groups = new CopyOnWriteArrayList<>();
 
     private GuardRegistry() {}
 
@@ -51,6 +55,18 @@ public final class GuardRegistry {
     /** Returns all guards, sorted by name. */
     public synchronized Collection<Guard> guards() {
         return List.copyOf(guards.values());
+    }
+
+    List<AutoCloseable> groups() {
+        return List.copyOf(groups);
+    }
+
+    void register(AutoCloseable group) {
+        groups.add(group);
+    }
+
+    void unregister(AutoCloseable group) {
+        groups.remove(group);
     }
 
     /** Removes a guard and its metrics. The guard itself still works. Has no effect if there is none of this name. */

@@ -1,5 +1,6 @@
 package dev.handover.election.zookeeper;
 
+import dev.handover.Expiring;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import javax.security.auth.login.Configuration;
@@ -38,8 +40,10 @@ public final class ZooKeeperTls {
     private static final String NETTY_CLIENT = "org.apache.zookeeper.ClientCnxnSocketNetty";
 
     private final Map<String, String> properties;
+    private final CertificateEnds ends;
 
-    private ZooKeeperTls(Map<String, String> properties) {
+    private ZooKeeperTls(Map<String, String> properties, CertificateEnds ends) {
+        this.ends = ends;
         this.properties = Collections.unmodifiableMap(properties);
     }
 
@@ -72,7 +76,7 @@ public final class ZooKeeperTls {
             properties.put(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, NETTY_CLIENT);
             properties.put(names.getSslTruststoreLocationProperty(), absolute(trustStore));
             properties.put(names.getSslTruststorePasswdProperty(), password);
-            return new ZooKeeperTls(properties);
+            return new ZooKeeperTls(properties, new CertificateEnds(trustStore, password, null, ""));
         }
     }
 
@@ -92,13 +96,17 @@ public final class ZooKeeperTls {
             Map<String, String> more = new LinkedHashMap<>(properties);
             more.put(names.getSslKeystoreLocationProperty(), absolute(keyStore));
             more.put(names.getSslKeystorePasswdProperty(), password);
-            return new ZooKeeperTls(more);
+            return new ZooKeeperTls(more, ends.withKey(keyStore, password));
         } catch (X509Exception.KeyManagerException e) {
             throw new IOException(
                     "the private key in key store " + keyStore + " cannot be used ("
                             + rootOf(e).getMessage() + "): give store and key the same password",
                     e);
         }
+    }
+
+    List<Expiring.Expiry> expiries() {
+        return ends.expiries();
     }
 
     /** Returns ZooKeeper's settings with this TLS, for a client of your own. */
