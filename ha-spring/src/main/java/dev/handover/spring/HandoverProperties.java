@@ -289,17 +289,23 @@ record HandoverProperties(
      * @param target How long each failure may interrupt the application.
      * @param signingKey File with the Ed25519 key (PEM) that signs this node's records of failovers. They are not
      *     signed when it is not set.
+     * @param availability Percentage of minutes in which no caller may wait longer than the shortest target, such as
+     *     99.9. There is no error budget of good minutes when it is not set.
      */
-    record Continuity(@Nullable Duration maxProofAge, @DefaultValue Target target, @Nullable String signingKey) {
+    record Continuity(
+            @Nullable Duration maxProofAge,
+            @DefaultValue Target target,
+            @Nullable String signingKey,
+            @Nullable Double availability) {
         Continuity {
-            targets(maxProofAge, target);
+            targets(maxProofAge, target, availability);
         }
 
         Targets targets() {
-            return targets(maxProofAge, target);
+            return targets(maxProofAge, target, availability);
         }
 
-        private static Targets targets(@Nullable Duration maxAge, Target target) {
+        private static Targets targets(@Nullable Duration maxAge, Target target, @Nullable Double availability) {
             String key = "handover.continuity.max-proof-age";
             try {
                 Targets targets = maxAge == null ? Targets.NONE : Targets.NONE.withMaxAge(maxAge);
@@ -307,7 +313,8 @@ record HandoverProperties(
                     key = "handover.continuity.target." + each.getKey().id();
                     targets = targets.with(each.getKey(), each.getValue());
                 }
-                return targets;
+                key = "handover.continuity.availability";
+                return availability == null ? targets : targets.withAvailability(availability);
             } catch (IllegalArgumentException e) {
                 throw new InvalidPropertyException(key, e);
             }

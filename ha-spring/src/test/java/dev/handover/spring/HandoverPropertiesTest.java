@@ -79,6 +79,7 @@ class HandoverPropertiesTest {
                 "handover.spare=0",
                 "handover.record-failovers=false",
                 "handover.continuity.max-proof-age=30d",
+                "handover.continuity.availability=99.95",
                 "handover.continuity.target.killed=2s",
                 "handover.continuity.target.store-away=1m",
                 "handover.drills.window=TUE-THU 10:00-16:00 Europe/Berlin",
@@ -123,6 +124,7 @@ class HandoverPropertiesTest {
             assertThat(Continuity.of(context.getBean(HaNode.class)).targets())
                     .isEqualTo(Targets.NONE
                             .withMaxAge(Duration.ofDays(30))
+                            .withAvailability(99.95)
                             .with(Failure.KILLED, Duration.ofSeconds(2))
                             .with(Failure.STORE_AWAY, Duration.ofMinutes(1)));
             assertThatThrownBy(
@@ -181,6 +183,7 @@ class HandoverPropertiesTest {
         handover.cluster                   | zookeeper      | ZooKeeper's own
         handover.command-timeout           | 0s             | PT0S is no time to wait
         handover.continuity.target.killed  | 0s             | the target for killed is PT0S; use a time above 0
+        handover.continuity.availability   | 0.999          | such as 99.9
         handover.continuity.max-proof-age  | 9999d          | at most 3650 days
         handover.command-timeout           | 1ms            | commandTimeout PT0.001S is not between
         handover.session-timeout           | 5s             | sessionTimeout PT5S is below four times commandTimeout PT5S

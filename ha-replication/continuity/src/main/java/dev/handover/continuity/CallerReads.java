@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -91,6 +92,14 @@ final class CallerReads implements AutoCloseable {
     @Nullable
     GroupReads found(GroupId group) {
         return groups.get(group);
+    }
+
+    /** Returns whether all groups have served their callers in time since then; empty if none was read. */
+    Optional<Boolean> servedSince(long sinceNanos) {
+        long now = System.nanoTime();
+        return groups.values().stream()
+                .flatMap(group -> group.servedSince(sinceNanos, now).stream())
+                .reduce(Boolean::logicalAnd);
     }
 
     /**

@@ -45,6 +45,7 @@ final class Causes {
                     case REPLICA_STOPPED -> itself(Cause.FAULT, trouble);
                     case DISK_FULL -> itself(Cause.DISK, trouble);
                     case BREAKER -> itself(Cause.SERVICE, trouble);
+                    case BUDGET -> null; // it is always the result of something else
                     case ROLLED_BACK -> itself(Cause.DEPLOYMENT, trouble);
                 };
         if (cause != null && found.stream().noneMatch(known -> isSame(known, cause))) {

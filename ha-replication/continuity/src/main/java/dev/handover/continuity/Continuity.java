@@ -1,11 +1,13 @@
 package dev.handover.continuity;
 
 import dev.handover.GroupId;
+import dev.handover.Registration;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordStore;
 import dev.handover.evidence.ChainCheck;
 import dev.handover.evidence.Checkpoint;
 import dev.handover.evidence.SignedCheckpoint;
+import dev.handover.guard.Guard;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -68,6 +70,17 @@ public final class Continuity {
 
         void breaker(String guard, boolean open, String detail);
 
+        /** Returns the error budgets; empty if this is not a node. */
+        default Optional<Budgets> budgets() {
+            return Optional.empty();
+        }
+
+        default Actions actions() {
+            throw new IllegalStateException("actions are run by nodes; register them with Continuity.of(node)");
+        }
+
+        ActionLedger ledger();
+
         default Dependencies dependencies() {
             throw new IllegalStateException("dependencies are known to nodes; ask one of them");
         }
@@ -81,7 +94,13 @@ public final class Continuity {
     }
 
     /** The records of a cluster, read once. */
-    private record Read(Book book, Notes notes, DrillState drilled, @Nullable Profiles read) implements Records {
+    private record Read(
+            Book book,
+            Notes notes,
+            Optional<String> automaticActionsStopped,
+            ActionLedger ledger,
+            @Nullable Profiles read)
+            implements Records {
         @Override
         public Profiles profiles() {
             if (read == null) {
@@ -121,11 +140,6 @@ public final class Continuity {
         }
 
         @Override
-        public Optional<String> automaticActionsStopped() {
-            return Optional.ofNullable(drilled.stop()).map(DrillState.Stop::describe);
-        }
-
-        @Override
         public void breaker(String guard, boolean open, String detail) {
             throw new UnsupportedOperationException("these are the records as they were read; tell a node");
         }
@@ -162,15 +176,20 @@ public final class Continuity {
     }
 
     private static CompletableFuture<Continuity> read(RecordStore records, @Nullable Profiles profiles) {
-        CompletableFuture<DrillState> drilled = records.read(DrillState.RECORD)
-                .thenApply(found ->
-                        found.map(record -> DrillState.decode(record.content())).orElse(DrillState.NONE));
-        return SharedRecord.read(records, FailoverRecorder.RECORD, Book.format(System.currentTimeMillis()))
+        CompletableFuture<Optional<String>> stopped = records.read(DrillState.RECORD)
+                .thenApply(found -> found.map(record -> DrillState.decode(record.content()))
+                        .map(DrillState::stop)
+                        .map(DrillState.Stop::describe))
                 .thenCombine(
-                        SharedRecord.read(records, Notes.RECORD, Notes.STORED),
-                        (book, notes) -> new Read(book, notes, DrillState.NONE, null))
-                .thenCombine(
-                        drilled, (read, state) -> new Continuity(new Read(read.book(), read.notes(), state, profiles)));
+                        SharedRecord.read(records, Holds.RECORD, Holds.STORED),
+                        (stop, holds) -> stop.or(() -> holds.reason(null, System.currentTimeMillis())));
+        CompletableFuture<Book> book =
+                SharedRecord.read(records, FailoverRecorder.RECORD, Book.format(System.currentTimeMillis()));
+        CompletableFuture<Notes> notes = SharedRecord.read(records, Notes.RECORD, Notes.STORED);
+        CompletableFuture<ActionLedger> ledger = SharedRecord.read(records, ActionLedger.RECORD, ActionLedger.STORED);
+        return CompletableFuture.allOf(stopped, book, notes, ledger)
+                .thenApply(all ->
+                        new Continuity(new Read(book.join(), notes.join(), stopped.join(), ledger.join(), profiles)));
     }
 
     /**
@@ -378,12 +397,89 @@ public final class Continuity {
     }
 
     /**
-     * Returns who stopped the automatic actions of the cluster ({@link Drills#stop}), when and why. Empty if they are
-     * allowed, and if failovers are not recorded. Does not block: a node returns the state that it read last. An
-     * application should also postpone its own actions that can wait, such as moving work for balance.
+     * Returns who stopped the automatic actions of the cluster ({@link Drills#stop}), when and why, or which {@link
+     * ErrorBudget} holds them back. Empty if they are allowed, and if failovers are not recorded. Does not block: a
+     * node returns the state that it read last. An application should also postpone its own actions that can wait, such
+     * as moving work for balance.
      */
     public Optional<String> automaticActionsStopped() {
         return records.automaticActionsStopped();
+    }
+
+    /**
+     * Returns the error budget of that name for calls that the application {@linkplain ErrorBudget#record counts}. The
+     * first call creates it, and reads its earlier counts from the data directory. Create it on all instances.
+     *
+     * @param name 1 to 100 characters
+     * @param percent share of good calls that is promised: at least 50 and below 100, such as 99.9
+     * @throws IllegalArgumentException if a value is not valid, or the budget exists with another target
+     * @throws IllegalStateException if the node has 50 budgets or is closed, or this is not the continuity of a node
+     */
+    public ErrorBudget budget(String name, double percent) {
+        return ownBudgets().calls(name, percent, null);
+    }
+
+    /**
+     * Returns the same for the calls of a guard, under its name. Calls that fail, take too long or are refused are bad,
+     * and each retry counts.
+     */
+    public ErrorBudget budget(Guard guard, double percent) {
+        return ownBudgets().calls(guard.name(), percent, guard);
+    }
+
+    private Budgets ownBudgets() {
+        return records.budgets()
+                .orElseThrow(() -> new IllegalStateException("budgets are counted by nodes; use Continuity.of(node)"));
+    }
+
+    /** Returns the error budgets of this node, including that of {@link Targets#availability}. Does not block. */
+    public List<ErrorBudget> budgets() {
+        return records.budgets().map(Budgets::all).orElse(List.of());
+    }
+
+    /**
+     * Registers a remedy for a kind of trouble. Register it on all instances, under the same name.
+     *
+     * <p>It runs on one instance, once for each incident; for breakers and budgets, once for each of them in the
+     * incident. One action runs at a time in a cluster, and each run is recorded first. None runs while the
+     * configuration store is away, or after {@link Drills#stop}. After two attempts without effect it waits for
+     * {@link Drills#acknowledge}.
+     *
+     * @param name 1 to 100 characters, for the records
+     * @return closing it removes the action
+     * @throws IllegalArgumentException if the name is not valid, or is in use for this kind
+     * @throws IllegalStateException if the node has 50 actions or is closed, or failovers are not recorded
+     */
+    public Registration on(Trouble.Kind trouble, String name, TroubleAction action) {
+        return records.actions().add(trouble, name, false, action);
+    }
+
+    /** Registers a remedy as {@link #on(Trouble.Kind, String, TroubleAction)} does, named as the kind of trouble. */
+    public Registration on(Trouble.Kind trouble, TroubleAction action) {
+        return on(trouble, trouble.id(), action);
+    }
+
+    /**
+     * Registers an action that only tells somebody, such as a pager. It runs as a {@linkplain #on(Trouble.Kind, String,
+     * TroubleAction) remedy} does, but before remedies. It is not expected to end the trouble, so it is never blocked.
+     *
+     * @param who 1 to 100 characters, for the records and the recovery plan
+     */
+    public Registration tell(Trouble.Kind trouble, String who, TroubleAction action) {
+        return records.actions().add(trouble, who, true, action);
+    }
+
+    /**
+     * Returns about the last 100 runs of actions in the cluster, newest first. Does not block. A node knows them only
+     * if it has an action itself.
+     */
+    public List<ActionReport> actionReports() {
+        return records.ledger().reports();
+    }
+
+    /** Returns the actions that had no effect twice and wait for a person, in words; as {@link #actionReports}. */
+    public List<String> blockedActions() {
+        return records.ledger().blocked();
     }
 
     /**

@@ -6,22 +6,25 @@ import dev.handover.coordination.VoterStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the reasons why a drill may not begin.
  *
  * @param own ids of the drills that this process is running
+ * @param held which error budget holds drills back
  */
-record DrillChecks(DrillHost host, DrillOptions options, Set<String> own) {
+record DrillChecks(DrillHost host, DrillOptions options, Set<String> own, Supplier<Optional<String>> held) {
     /** Longest time that a drill can take. If one is still recorded as running after that, its node has ended. */
     private static final Duration LONGEST = Duration.ofMinutes(10);
     /** Time after which another node has recorded the end of a drill that ended this process. */
     private static final Duration EXITED = Duration.ofMinutes(1);
 
     DrillPlan plan(DrillKind kind, GroupId group, DrillState state) {
-        List<String> refusals = obstacles(withoutInterrupted(state));
+        List<String> refusals = new ArrayList<>(status(state).obstacles());
         String effect = kind.effect();
         Situation now = host.situation(group).orElse(null);
         if (now == null) {
@@ -33,7 +36,15 @@ record DrillChecks(DrillHost host, DrillOptions options, Set<String> own) {
         return new DrillPlan(kind, group, effect, refusals);
     }
 
-    /** Returns the reasons that apply to all groups and kinds. The list can be modified. */
+    /** Returns the state of drills, with the reasons that apply to all groups and kinds. */
+    DrillStatus status(DrillState state) {
+        List<String> found = obstacles(withoutInterrupted(state));
+        held.get().ifPresent(reason -> found.add("drills are " + reason + "; they wait until that is over"));
+        DrillState.Missed missed = state.missed();
+        return new DrillStatus(state.stop() != null, missed == null ? null : missed.group(), found);
+    }
+
+    /** Returns the reasons that are in the shared state. The list can be modified. */
     static List<String> obstacles(DrillState state) {
         List<String> found = new ArrayList<>();
         DrillState.Stop stop = state.stop();

@@ -60,6 +60,12 @@ public interface DrillHost {
      */
     default void allowAutomaticActions(boolean allowed) {}
 
+    /**
+     * Holds transfers to preferred leaders back while an error budget burns, or releases them. A slow leader still
+     * transfers its leadership, because it may be the cause. Called repeatedly with the same value.
+     */
+    default void holdBack(boolean held) {}
+
     /** Ends the process at once, without closing anything. */
     void exit();
 }

@@ -16,11 +16,4 @@ public record DrillStatus(boolean stopped, @Nullable GroupId missed, List<String
     public DrillStatus {
         obstacles = List.copyOf(obstacles);
     }
-
-    static DrillStatus of(DrillState state) {
-        return new DrillStatus(
-                state.stop() != null,
-                state.missed() == null ? null : state.missed().group(),
-                DrillChecks.obstacles(state));
-    }
 }

@@ -91,6 +91,35 @@ final class DrillStore {
         }
     }
 
+    /**
+     * Changes another record, and returns its content.
+     *
+     * @param change must have no effect when it is applied to its own result, because an answer may be lost
+     * @throws IOException if the store does not answer; the record may have been changed
+     */
+    <T> T change(String name, SharedRecord.Format<T> format, UnaryOperator<T> change)
+            throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + PATIENCE_NANOS;
+        while (true) {
+            Optional<VersionedRecord> found = answer(records.read(name), deadline);
+            T now;
+            try {
+                now = found.isEmpty() ? format.begin() : format.decode(found.get().content());
+            } catch (IllegalArgumentException e) {
+                throw new IOException(
+                        "the record '" + name + "' of the configuration store cannot be read: " + e.getMessage(), e);
+            }
+            T next = change.apply(now);
+            int version = found.map(VersionedRecord::version).orElse(RecordStore.NOT_EXISTING);
+            if (next.equals(now)
+                    || answer(records.compareAndSet(name, version, format.encode(next)), deadline)
+                            instanceof RecordOutcome.Applied) {
+                return next;
+            }
+            Thread.sleep(AGAIN_MILLIS);
+        }
+    }
+
     /** Returns the records of failovers and drills. */
     Book book() throws IOException, InterruptedException {
         return book(answer(records.read(FailoverRecorder.RECORD), System.nanoTime() + PATIENCE_NANOS));

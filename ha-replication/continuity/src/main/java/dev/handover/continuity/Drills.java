@@ -15,6 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,6 +40,7 @@ public final class Drills implements AutoCloseable {
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
     private final DrillChecks checks;
     private final DrillEnd end;
+    private final ActionStore actions;
     private final Registration watch;
     private volatile DrillState known = DrillState.NONE;
     private volatile boolean closed;
@@ -49,13 +51,20 @@ public final class Drills implements AutoCloseable {
      * Creates the drills of a node.
      *
      * @param host node on which drills act
+     * @param held which error budget holds drills back
      */
-    Drills(RecordStore records, EvidenceScope scope, DrillHost host, DrillOptions options) {
+    Drills(
+            RecordStore records,
+            EvidenceScope scope,
+            DrillHost host,
+            DrillOptions options,
+            Supplier<Optional<String>> held) {
         this.scope = scope;
         this.host = host;
         this.options = options;
         store = new DrillStore(records, scope.key());
-        checks = new DrillChecks(host, options, own);
+        checks = new DrillChecks(host, options, own, held);
+        actions = new ActionStore(host.node(), records, scope);
         end = new DrillEnd(host, store, scope);
         watch = store.watch(this::changed);
         if (options.window() != null) {
@@ -147,19 +156,23 @@ public final class Drills implements AutoCloseable {
     }
 
     /**
-     * Acknowledges the last drill that was missed or aborted. After that, drills may begin again.
+     * Acknowledges the last drill that was missed or aborted, and the {@linkplain Continuity#blockedActions actions that
+     * had no effect twice}. After that, they may run again.
      *
      * @param by who has investigated it
      * @param note what was found, and who will do what about it until when
-     * @return fails with a {@link DrillRefusedException} if no drill has to be acknowledged
+     * @return fails with a {@link DrillRefusedException} if nothing has to be acknowledged
      */
     public CompletableFuture<Void> acknowledge(String by, String note) {
         String person = text("by", by);
         String text = text("note", note);
         return start("acknowledge", () -> {
             DrillState.Missed missed = store.state().missed();
-            if (missed == null) {
-                throw new DrillRefusedException("no drill waits to be acknowledged");
+            boolean wasBlocked = acknowledgeActions(person, text);
+            if (missed == null && wasBlocked) {
+                return null;
+            } else if (missed == null) {
+                throw new DrillRefusedException("no drill waits to be acknowledged, and no action");
             }
             Map<String, @Nullable Object> fields = DrillLog.event("drill acknowledged", missed.group(), host.node());
             fields.put(DrillLog.NUMBER, missed.number());
@@ -167,6 +180,17 @@ public final class Drills implements AutoCloseable {
             store.change(state -> missed.equals(state.missed()) ? state.withMissed(null) : state);
             return null;
         });
+    }
+
+    private boolean acknowledgeActions(String by, String note) throws Exception {
+        if (actions.blocked().isEmpty()) {
+            return false;
+        }
+        Map<String, @Nullable Object> fields = DrillLog.event("actions acknowledged", null, host.node());
+        fields.put("kind", "action");
+        record(fields, by, note, UUID.randomUUID().toString());
+        actions.change(ActionLedger::acknowledge);
+        return true;
     }
 
     /** Returns who has stopped all automatic actions, when and why, from the state that this node read last. */
@@ -211,12 +235,12 @@ public final class Drills implements AutoCloseable {
      * @return fails with an {@link java.io.IOException} if the configuration store does not answer
      */
     public CompletableFuture<DrillStatus> status() {
-        return start("status", () -> DrillStatus.of(checks.withoutInterrupted(store.state())));
+        return start("status", () -> checks.status(store.state()));
     }
 
     /** Returns the same as {@link #status} without asking the store, from the state that this node read last. */
     public DrillStatus knownStatus() {
-        return DrillStatus.of(checks.withoutInterrupted(known));
+        return checks.status(known);
     }
 
     private void record(Map<String, @Nullable Object> fields, String by, String note, String id) throws Exception {

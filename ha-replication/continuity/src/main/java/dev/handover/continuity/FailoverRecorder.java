@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -56,6 +57,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
     private final Soon look = new Soon(this::look);
     private final SharedRecord<Book> book;
     private final Incidents incidents;
+    private final Budgets budgets;
     private final NodeClocks clocks;
     private final NodeProfiles ownProfile;
     private final Profiles profiles;
@@ -63,6 +65,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
     private volatile Evidence evidence = new Evidence(EvidenceScope.of("default"));
     private volatile @Nullable RecordStore records;
     private volatile @Nullable Drills drills;
+    private volatile @Nullable Actions actions;
     private volatile boolean closed;
 
     /**
@@ -78,6 +81,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         outages = new StoreOutages(self);
         book = new SharedRecord<>(self, RECORD, Book.format(System.currentTimeMillis()), () -> look.in(0));
         incidents = new Incidents(self, targets, peers);
+        budgets = new Budgets(self, directory, incidents::budget);
         clocks = new NodeClocks(self, peers);
         ownProfile = new NodeProfiles(self);
         profiles = new Profiles(ownProfile);
@@ -108,6 +112,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
     /** Sets the clock that this node compares with those of the others. Call it before {@link #start}. */
     public void clock(LongSupplier millis) {
         clocks.clock(millis);
+        budgets.clock(millis);
     }
 
     /** Starts to record. Has no effect if the store keeps no records. */
@@ -117,18 +122,33 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
             book.start(found);
             incidents.start(found);
             clocks.start(found);
+            budgets.shareIn(found);
             records = found;
+            if (targets.availability() != null) {
+                budgets.countMinutes(targets.availability(), reads::servedSince);
+            }
         } catch (RuntimeException e) { // the node works without records
             LOG.info("[{}] failovers are not recorded: {}", self, e.getMessage());
             off("failovers are not recorded: " + e.getMessage());
         }
     }
 
-    /** Allows drills on this node. Call it after {@link #start}. Has no effect if nothing is recorded. */
+    /** Allows drills and actions on this node. Call it after {@link #start}. Has no effect if nothing is recorded. */
     public void drillWith(DrillHost host, DrillOptions options) {
         RecordStore store = records;
         if (store != null && !closed) {
-            drills = new Drills(store, evidence.scope(), host, options);
+            Drills own = new Drills(store, evidence.scope(), host, options, budgets::held);
+            drills = own;
+            budgets.onHold(host::holdBack);
+            Actions.Sources sources = new Actions.Sources(
+                    () -> incidents.notes().known().map(Notes::incidents),
+                    () -> own.knownStop().isPresent(),
+                    System::currentTimeMillis,
+                    System::nanoTime);
+            Actions acting = new Actions(self, store, evidence.scope(), sources);
+            actions = acting;
+            profiles.part("actions", acting::describe);
+            profiles.part("budgets", budgets::describe);
         }
     }
 
@@ -140,11 +160,15 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         }
     }
 
-    /** Interrupts the drills, because the node begins to close. */
+    /** Interrupts drills and actions, because the node begins to close. */
     public void endDrills() {
         Drills running = drills;
         if (running != null) {
             running.close();
+        }
+        Actions acting = actions;
+        if (acting != null) {
+            acting.close();
         }
     }
 
@@ -206,7 +230,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
     /** Selects the groups to read: all groups if there is a target, otherwise some while the store does not answer. */
     private void readWhatIsWanted() {
         Set<GroupId> wanted = new HashSet<>(outages.read());
-        if (!targets.recovery().isEmpty()) {
+        if (targets.needReads()) {
             wanted.addAll(groups.keySet());
         }
         if (!closed) {
@@ -413,7 +437,24 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         @Override
         public Optional<String> automaticActionsStopped() {
             Drills own = drills;
-            return own == null ? Optional.empty() : own.knownStop();
+            return own == null ? Optional.empty() : own.knownStop().or(budgets::held);
+        }
+
+        @Override
+        public Optional<Budgets> budgets() {
+            return Optional.of(budgets);
+        }
+
+        @Override
+        public Actions actions() {
+            drills(); // throws an exception with the reason if there are none
+            return Objects.requireNonNull(actions);
+        }
+
+        @Override
+        public ActionLedger ledger() {
+            Actions own = actions;
+            return own == null ? ActionLedger.NONE : own.known();
         }
 
         @Override
@@ -442,6 +483,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         endDrills();
         look.close();
         book.close();
+        budgets.close();
         incidents.close();
         clocks.close();
         ownProfile.close();

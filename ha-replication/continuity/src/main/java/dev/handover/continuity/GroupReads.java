@@ -127,6 +127,18 @@ final class GroupReads {
         }
     }
 
+    /** Returns whether no caller has waited longer than tolerated since the given time; empty if nothing is read. */
+    synchronized Optional<Boolean> servedSince(long sinceNanos, long nowNanos) {
+        Long waiting = waitingNanos;
+        if (measuredSinceNanos == null) {
+            return Optional.empty();
+        }
+        return Optional.of((waiting == null || nowNanos - waiting <= toleratedNanos)
+                && gaps.stream()
+                        .noneMatch(gap ->
+                                gap.toNanos() - sinceNanos > 0 && gap.toNanos() - gap.fromNanos() > toleratedNanos));
+    }
+
     synchronized Optional<Availability> availability() {
         return meter.now();
     }

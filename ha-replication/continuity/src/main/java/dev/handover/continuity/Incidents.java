@@ -152,6 +152,12 @@ final class Incidents implements AutoCloseable {
         look.in(SOON_NANOS);
     }
 
+    /** Reports that an error budget has begun or ceased to burn. */
+    void budget(ErrorBudget budget) {
+        troubles.budget(budget.name(), budget.state() == ErrorBudget.State.BURNING, Instant.now(), budget.toString());
+        look.in(SOON_NANOS);
+    }
+
     void left(GroupId group) {
         understand();
         troubles.left(group, Instant.now());

@@ -2,6 +2,7 @@ package dev.handover.continuity;
 
 import dev.handover.NodeId;
 import dev.handover.evidence.FlatJson;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -25,6 +26,20 @@ final class NoteLines {
             LINE, INCIDENT, "kind", "cause", "node", "from", "at", "about", "evidence", "service", "generation");
 
     private NoteLines() {}
+
+    /**
+     * Returns the lines of a record after the first one, which names its format.
+     *
+     * @throws IllegalArgumentException if it names another format
+     */
+    static List<String> after(String format, byte[] content) {
+        List<String> lines = new String(content, StandardCharsets.UTF_8).lines().toList();
+        if (lines.isEmpty() || !lines.get(0).equals(format)) {
+            throw new IllegalArgumentException("it begins with '" + (lines.isEmpty() ? "" : lines.get(0))
+                    + "', expected '" + format + "': a later release wrote it");
+        }
+        return lines.subList(1, lines.size());
+    }
 
     /** Returns a key that identifies a line. */
     static String key(Map<String, @Nullable Object> fields) {

@@ -126,6 +126,9 @@ record Notes(
         fields.put(NoteLines.LINE, "targets");
         fields.put("maxAge", targets.maxAge().toString());
         targets.recovery().forEach((failure, target) -> fields.put(failure.id(), target.toString()));
+        if (targets.availability() != null) {
+            fields.put("availability", targets.availability().toString());
+        }
         return fields;
     }
 
@@ -136,7 +139,9 @@ record Notes(
                 targets = targets.with(failure, Duration.parse(target));
             }
         }
-        return targets;
+        return fields.get("availability") instanceof String percent
+                ? targets.withAvailability(Double.parseDouble(percent))
+                : targets;
     }
 
     /**
@@ -145,11 +150,6 @@ record Notes(
      * @throws IllegalArgumentException if they are damaged, or a later release wrote them in another format
      */
     static Notes decode(byte[] content) {
-        List<String> lines = new String(content, StandardCharsets.UTF_8).lines().toList();
-        if (lines.isEmpty() || !lines.get(0).equals(FORMAT)) {
-            throw new IllegalArgumentException("it begins with '" + (lines.isEmpty() ? "" : lines.get(0))
-                    + "', expected '" + FORMAT + "': a later release wrote it");
-        }
         Targets targets = Targets.NONE;
         Map<String, List<Trouble>> troubles = new LinkedHashMap<>();
         Map<String, List<Clue>> clues = new LinkedHashMap<>();
@@ -157,7 +157,7 @@ record Notes(
         List<Switched> switches = new ArrayList<>();
         List<String> others = new ArrayList<>();
         Map<String, Map<String, @Nullable Object>> more = new HashMap<>();
-        for (String line : lines.subList(1, lines.size())) {
+        for (String line : NoteLines.after(FORMAT, content)) {
             Map<String, @Nullable Object> fields = FlatJson.read(line);
             String incident = fields.get(NoteLines.INCIDENT) instanceof String id ? id : "";
             Trouble trouble = NoteLines.trouble(fields);

@@ -105,6 +105,10 @@ final class SharedRecord<T> implements AutoCloseable {
         registration.close();
     }
 
+    synchronized boolean isStarted() {
+        return records != null;
+    }
+
     /** Switches the record off, for the given reason. */
     synchronized void off(String reason) {
         unusable = reason;

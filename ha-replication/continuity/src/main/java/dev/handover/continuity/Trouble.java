@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * One thing that is or was wrong, as one node has seen it. Later releases may add components.
  *
  * @param node node that has seen it
- * @param subject the first group, service, guard or node concerned
+ * @param subject the first group, service, guard, error budget or node concerned
  * @param subjects how many were concerned
  * @param from when it began, by the clock of that node
  * @param to when it was over for all of them; null while it is not
@@ -40,7 +40,9 @@ public record Trouble(
         /** A new version of the application was live, and had to be rolled back. */
         ROLLED_BACK("rolled-back", "new version rolled back"),
         /** The disk of a node is nearly full. */
-        DISK_FULL("disk-full", "disk nearly full");
+        DISK_FULL("disk-full", "disk nearly full"),
+        /** An {@link ErrorBudget} is used up quickly. */
+        BUDGET("budget", "error budget burns");
 
         private final String id;
         private final String title;
@@ -58,6 +60,11 @@ public record Trouble(
         /** Returns the kind in words, for tables. */
         public String title() {
             return title;
+        }
+
+        /** Returns whether each subject is a trouble of its own. Other kinds combine the groups that have them. */
+        boolean isNamed() {
+            return this == BREAKER || this == BUDGET;
         }
     }
 

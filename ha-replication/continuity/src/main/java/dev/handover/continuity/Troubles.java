@@ -142,12 +142,19 @@ final class Troubles {
         toggle(Kind.BREAKER, guard, open, at, System.nanoTime(), null, detail);
     }
 
+    /** Records that an error budget has begun or ceased to burn. */
+    synchronized void budget(String name, boolean burns, Instant at, String detail) {
+        toggle(Kind.BUDGET, name, burns, at, System.nanoTime(), null, detail);
+    }
+
     /** Ends the troubles of a group that the node has left, because it can no longer observe them. */
     synchronized void left(GroupId group, Instant at) {
         leaders.remove(group);
         redundancies.remove(group);
         for (Kind kind : Kind.values()) {
-            end(kind, group.value(), at);
+            if (!kind.isNamed()) { // a guard may have the name of a group
+                end(kind, group.value(), at);
+            }
         }
     }
 
@@ -192,7 +199,7 @@ final class Troubles {
     private void begin(Kind kind, String subject, Instant at, long nanos, @Nullable NodeId about, String detail) {
         Running trouble = null;
         for (Running known : running) {
-            boolean isSame = kind == Kind.BREAKER ? known.subject.equals(subject) : Objects.equals(known.about, about);
+            boolean isSame = kind.isNamed() ? known.subject.equals(subject) : Objects.equals(known.about, about);
             trouble = known.kind == kind && isSame ? known : trouble;
         }
         if (trouble == null) {

@@ -54,6 +54,19 @@ class CallerReadsTest {
     }
 
     @Test
+    void shouldSayWhetherCallersWereServedInTime() {
+        assertThat(reads.servedSince(0, SECOND)).isEmpty();
+        read(0, 1);
+        read(1000, 1900);
+        assertThat(reads.servedSince(0, 2 * SECOND)).contains(true);
+        assertThat(reads.ask(2 * SECOND, 8)).isTrue();
+        assertThat(reads.servedSince(2 * SECOND, 4 * SECOND)).as("callers still wait").contains(false);
+        reads.answered(2 * SECOND, 5 * SECOND, MIDNIGHT + 5000);
+        assertThat(reads.servedSince(4 * SECOND, 6 * SECOND)).contains(false);
+        assertThat(reads.servedSince(6 * SECOND, 7 * SECOND)).contains(true);
+    }
+
+    @Test
     void shouldNotSayWhatItHasNotMeasured() {
         assertThat(reads.longestGapNanos(0, 10 * SECOND)).isEqualTo(GroupReads.WAITS);
         read(9000, 9001);

@@ -187,6 +187,11 @@ final class DrilledNode implements DrillHost, Consumer<HaEvent> {
     }
 
     @Override
+    public void holdBack(boolean held) {
+        node.runtime().peers().holdPreferredTransfers(held);
+    }
+
+    @Override
     public void exit() {
         exit.run();
     }

@@ -113,6 +113,7 @@ final class Peers implements TransportListener {
     private volatile List<Member> members = List.of();
     private volatile boolean isolated;
     private volatile boolean transfersAllowed = true;
+    private volatile boolean transfersHeld;
     /** The registered nodes, and those that are no longer registered but may still be running. */
     private final Map<NodeId, Member> remembered = new ConcurrentHashMap<>();
 
@@ -237,7 +238,8 @@ final class Peers implements TransportListener {
 
     /** R23: passes the known ranks of the nodes to the core. On the event loop. */
     void tellRanks(Replica replica) {
-        boolean transfers = node.options().transferToPreferred() && (transfersAllowed || node.isDraining());
+        boolean wanted = transfersAllowed && !transfersHeld;
+        boolean transfers = node.options().transferToPreferred() && (wanted || node.isDraining());
         replica.step(new Event.Ranks(ranks(replica, replica.leads() ? node.self() : null), transfers));
     }
 
@@ -250,6 +252,14 @@ final class Peers implements TransportListener {
     void allowPreferredTransfers(boolean allowed) {
         if (transfersAllowed != allowed) {
             transfersAllowed = allowed;
+            node.loop().run(() -> node.loop().replicas().forEach(NodeLoop.Member::nodesChanged));
+        }
+    }
+
+    /** Sets whether transfers to a preferred node wait, because an error budget burns. */
+    void holdPreferredTransfers(boolean held) {
+        if (transfersHeld != held) {
+            transfersHeld = held;
             node.loop().run(() -> node.loop().replicas().forEach(NodeLoop.Member::nodesChanged));
         }
     }

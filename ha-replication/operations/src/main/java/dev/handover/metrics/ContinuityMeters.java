@@ -58,6 +58,7 @@ final class ContinuityMeters {
                 HandoverMeter.INCIDENTS_OPEN, node, registry, tags, it -> it.continuity().knownIncidents().stream()
                         .filter(Incident::isOpen)
                         .count()));
+        meters.add(gauge(HandoverMeter.ACTIONS_BLOCKED, node, registry, tags, ContinuityMeters::blockedActions));
         meters.add(gauge(
                 HandoverMeter.CLOCK_ERROR,
                 node,
@@ -87,6 +88,10 @@ final class ContinuityMeters {
                         .filter(risk -> risk.severity() == severity)
                         .count())
                 .orElse(Double.NaN);
+    }
+
+    private static double blockedActions(HaNode node) {
+        return node.continuity().blockedActions().size();
     }
 
     private static double seconds(@Nullable Duration time) {

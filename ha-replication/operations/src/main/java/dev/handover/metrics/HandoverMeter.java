@@ -244,6 +244,28 @@ enum HandoverMeter {
             "number of risks of the whole cluster that have this severity; NaN while they are not known",
             "node",
             "severity"),
+    BUDGET_EVENTS(
+            "handover.budget.events",
+            "",
+            "calls or minutes that an error budget has counted; the outcome is good or bad",
+            "node",
+            "budget",
+            "outcome"),
+    BUDGET_TARGET("handover.budget.target", "", "promised share of good events, such as 0.999", "node", "budget"),
+    BUDGET_LEFT(
+            "handover.budget.left",
+            "",
+            "share of the error budget of the last 30 days that is left; NaN if nothing was measured",
+            "node",
+            "budget"),
+    BUDGET_BURN(
+            "handover.budget.burn.rate",
+            "",
+            "rate at which the error budget was used in the last hour; 1 uses it in 30 days",
+            "node",
+            "budget"),
+    ACTIONS_BLOCKED(
+            "handover.actions.blocked", "", "actions of the application that had no effect twice and wait", "node"),
     FAILURES(
             "handover.failures",
             "failures",

@@ -257,6 +257,7 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
         private final Map<GroupId, OfGroup> groups = new TreeMap<>();
         private final List<Meter> ofNode = new ArrayList<>();
         private @Nullable Registration events;
+        private Registration budgets = () -> {};
         private boolean closed;
 
         Bound(HaNode node, MeterRegistry registry) {
@@ -274,6 +275,7 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
                     .tags("node", node.id().value())
                     .register(registry));
             ContinuityMeters.ofNode(node, registry, ofNode);
+            budgets = BudgetMeters.start(node, registry);
             ofNode.add(score(HandoverMeter.SLOWNESS, NodeScore::slowness));
             ofNode.add(score(HandoverMeter.SLOW, score -> score.slow() ? 1 : 0));
             if (node.voterStatus().isPresent()) {
@@ -349,6 +351,7 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
             }
             groups.values().forEach(group -> group.remove(registry));
             groups.clear();
+            budgets.close();
             ofNode.forEach(registry::remove);
             ofNode.clear();
         }

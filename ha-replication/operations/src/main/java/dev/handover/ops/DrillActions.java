@@ -40,11 +40,7 @@ final class DrillActions {
             return List.of();
         }
         DrillStatus status = drills.knownStatus();
-        String state = status.stopped()
-                ? "stopped"
-                : status.missed() != null
-                        ? "to be acknowledged"
-                        : status.obstacles().isEmpty() ? "allowed" : "under way";
+        String state = state(status, node.continuity().automaticActionsStopped().isPresent());
         List<String> lines = new ArrayList<>(status.obstacles());
         node.continuity().knownDrillReports().stream()
                 .limit(MAX_REPORTS)
@@ -53,6 +49,15 @@ final class DrillActions {
                 .forEach(lines::add);
         OpsLevel level = status.stopped() || status.missed() != null ? OpsLevel.WARN : OpsLevel.OK;
         return List.of(new OpsItem(ALL, ALL, level, state, new TreeMap<>(), String.join("\n", lines)));
+    }
+
+    private static String state(DrillStatus status, boolean isHeld) {
+        if (status.stopped()) {
+            return "stopped";
+        } else if (status.missed() != null) {
+            return "to be acknowledged";
+        }
+        return isHeld ? "held back" : status.obstacles().isEmpty() ? "allowed" : "under way";
     }
 
     /** Returns the actions; empty if failovers are not recorded. */
@@ -70,12 +75,12 @@ final class DrillActions {
             }
         }
         DrillStatus status = drills.knownStatus();
-        if (status.missed() != null) {
+        if (status.missed() != null || !node.continuity().blockedActions().isEmpty()) {
             handlers.add(handler(
                     "acknowledge",
                     ALL,
                     List.of(),
-                    "says that a person has looked at the drill that was not passed; then others may begin",
+                    "says that a person has looked at the missed drill or the blocked actions; then they may run again",
                     none -> drills.acknowledge(OPERATOR, "acknowledged on the operations page")
                             .thenApply(done -> "drills may begin again")));
         }

@@ -47,6 +47,7 @@ final class PrometheusFiles {
                             LOST_CONNECTIONS,
                             DROPPED_EVENTS,
                             SWITCH_STEPS,
+                            BUDGET_EVENTS,
                             PARTITION_MOVES -> Meter.Type.COUNTER;
                     default -> Meter.Type.GAUGE;
                 };
@@ -233,6 +234,27 @@ final class PrometheusFiles {
                                 + "handover.continuity.max-proof-age), or missed its target",
                         "do a drill, or find out what took so long; docs/continuity.md"),
                 new Alert(
+                        "HandoverBudgetBurns",
+                        burns("14.4", "1h", "5m") + " or " + burns("6", "6h", "30m"),
+                        "0s",
+                        "critical",
+                        "the error budget {{ $labels.budget }} burns quickly",
+                        "look at the open incidents on the operations page; docs/budgets-and-actions.md"),
+                new Alert(
+                        "HandoverBudgetDrains",
+                        burns("3", "1d", "2h") + " or " + burns("1", "3d", "6h"),
+                        "0s",
+                        "warning",
+                        "the error budget {{ $labels.budget }} will not last for 30 days",
+                        "find the errors before the next change; docs/budgets-and-actions.md"),
+                new Alert(
+                        "HandoverActionBlocked",
+                        "max" + nodes + "(" + name(HandoverMeter.ACTIONS_BLOCKED) + ") > 0",
+                        "0s",
+                        "critical",
+                        "an action of the application had no effect twice, and no longer runs",
+                        "ha-admin proofs names it; find the cause, then ha-admin drills acknowledge"),
+                new Alert(
                         "HandoverClockWrong",
                         "abs(" + name(HandoverMeter.CLOCK_ERROR) + ") > 1",
                         "1m",
@@ -256,6 +278,17 @@ final class PrometheusFiles {
                         "warning",
                         "listeners on {{ $labels.node }} are too slow, events were dropped",
                         "look at what listens to HaNode.events()"));
+    }
+
+    /** The windows of the nodes, for the events of all nodes together. One node has to see three bad events. */
+    private static String burns(String rate, String longWindow, String shortWindow) {
+        String by = " by (cluster, namespace, job, budget) ";
+        String all = name(HandoverMeter.BUDGET_EVENTS);
+        String bad = all + "{outcome=\"bad\"}";
+        String exceeds = "sum" + by + "(increase(" + bad + "[%1$s])) / sum" + by + "(increase(" + all + "[%1$s])) > "
+                + rate + " * (1 - max" + by + "(" + name(HandoverMeter.BUDGET_TARGET) + "))";
+        return "(" + exceeds.formatted(longWindow) + " and " + exceeds.formatted(shortWindow) + " and max" + by
+                + "(increase(" + bad + "[" + longWindow + "])) > 2.5)";
     }
 
     /** One value for each group, which a failover does not interrupt. The copy of a follower may be old. */
@@ -289,7 +322,7 @@ final class PrometheusFiles {
             String expression =
                     switch (meter) {
                         case TAKE_OVER, TRANSFER_PAUSE -> name + "_max{group=~\\\"$group\\\"}";
-                        case DROPPED_EVENTS, SWITCH_STEPS, PARTITION_MOVES -> "increase(" + name + "[5m])";
+                        case DROPPED_EVENTS, BUDGET_EVENTS, SWITCH_STEPS, PARTITION_MOVES -> "increase(" + name + "[5m])";
                         case FAILED_TRANSFERS, CONFIGURATIONS, REPLICAS_DIFFER, SNAPSHOTS, LOST_CONNECTIONS ->
                             "increase(" + name + "{group=~\\\"$group\\\"}[5m])";
                         case COMMIT_INDEX, APPLIED_INDEX, LAST_INDEX -> "rate(" + name + "{group=~\\\"$group\\\"}[1m])";

@@ -300,6 +300,38 @@ class PrometheusFilesTest {
                 Files.writeString(directory.resolve("test.yml"), test).toString());
     }
 
+    /** 1,000 calls a minute and 99.9 %. The errors begin after six hours, and the alarm at the minute of the nodes. */
+    @Test
+    void shouldFireWhenAnErrorBudgetBurns() throws Exception {
+        needPromtool();
+        String test = "rule_files: [" + PrometheusFiles.RULES.toAbsolutePath().normalize() + "]\n"
+                + "evaluation_interval: 1m\ntests:\n  - interval: 1m\n    input_series:\n"
+                + budget("five-percent", "0+1000x360 360950+950x39 399000+1000x30", "0x360 50+50x39 2000x30")
+                + budget("half-a-percent", "0+1000x360 360995+995x70", "0x360 5+5x70")
+                + budget("quiet", "0x431", "0x370 1x60")
+                + "    alert_rule_test:\n"
+                + none("377m", "HandoverBudgetBurns")
+                + fires(
+                        "378m",
+                        "HandoverBudgetBurns",
+                        "{severity: critical, budget: five-percent}",
+                        "the error budget five-percent burns quickly",
+                        "look at the open incidents on the operations page; docs/budgets-and-actions.md")
+                + none("406m", "HandoverBudgetBurns") + none("420m", "HandoverBudgetBurns");
+        promtool(
+                "test",
+                "rules",
+                Files.writeString(directory.resolve("test.yml"), test).toString());
+    }
+
+    private static String budget(String name, String good, String bad) {
+        String events = PrometheusFiles.name(HandoverMeter.BUDGET_EVENTS);
+        String labels = "{budget=\"" + name + "\", node=\"a\"";
+        return series(events + labels + ", outcome=\"good\"}", good)
+                + series(events + labels + ", outcome=\"bad\"}", bad)
+                + series(PrometheusFiles.name(HandoverMeter.BUDGET_TARGET) + labels + "}", "0.999x431");
+    }
+
     /** Node b is slow for a minute, hands over, and counts as slow for ten more. */
     @Test
     void shouldFireOnlyForANodeThatStaysSlow() throws Exception {

@@ -120,7 +120,7 @@ class DrillScheduleTest {
     /** As it is when the process of a node has just begun. */
     private DrillSchedule started(NodeId node, String window) {
         Host host = new Host(node);
-        Drills drills = new Drills(records, SCOPE, host, DrillOptions.DEFAULTS);
+        Drills drills = new Drills(records, SCOPE, host, DrillOptions.DEFAULTS, Optional::empty);
         opened.add(drills);
         return new DrillSchedule(drills, store, host, DrillWindow.parse(window));
     }

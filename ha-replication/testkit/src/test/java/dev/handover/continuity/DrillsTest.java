@@ -129,7 +129,7 @@ class DrillsTest {
     }
 
     private Drills drills(Host host, DrillOptions options) {
-        Drills drills = new Drills(records, SCOPE, host, options);
+        Drills drills = new Drills(records, SCOPE, host, options, Optional::empty);
         opened.add(drills);
         return drills;
     }
@@ -149,6 +149,24 @@ class DrillsTest {
     private Proof handOver() throws Exception {
         return Proofs.table(store.book(), SCOPE.targets(), Instant.ofEpochMilli(2_000_000))
                 .get(0);
+    }
+
+    @Test
+    void shouldAcknowledgeAnActionThatFailedTwice() throws Exception {
+        ActionStore actions = new ActionStore(B, records, SCOPE);
+        for (String id : List.of("first", "second")) {
+            ActionReport report = new ActionReport(
+                    "recycle", Trouble.Kind.STORE, "", id, B, Instant.EPOCH, ActionReport.Outcome.FAILED, "");
+            List<ActionRun> runs = new ArrayList<>(actions.change(same -> same).runs());
+            runs.add(new ActionRun(id, report, 1, true));
+            actions.change(ledger -> new ActionLedger(runs, List.of()));
+        }
+        assertThat(Continuity.read(records).get().blockedActions()).hasSize(1);
+
+        drills(new Host(A)).acknowledge("operator", "the pool was too small").get();
+
+        assertThat(Continuity.read(records).get().blockedActions()).isEmpty();
+        assertThat(store.book().export()).contains("actions acknowledged", "the pool was too small");
     }
 
     @Test

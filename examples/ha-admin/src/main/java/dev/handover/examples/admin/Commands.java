@@ -163,8 +163,8 @@ final class Commands {
                     all(List.of(BY), CLUSTER)),
             new Command(
                     "drills acknowledge",
-                    "says that a person has looked at a drill that was not passed",
-                    "Asks a node. Other drills may begin afterwards.",
+                    "says that a person has looked at a drill that was not passed, or at a blocked action",
+                    "Asks a node. Drills, and actions of the application that had no effect twice, may run again.",
                     all(
                             List.of(
                                     required(

@@ -1,5 +1,6 @@
 package dev.handover.examples.admin;
 
+import dev.handover.continuity.ActionReport;
 import dev.handover.continuity.Clue;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.GroupFigures;
@@ -48,9 +49,28 @@ final class ProofsCommand {
         if (!switches.isEmpty()) {
             answer.with("switches", switches);
         }
+        List<Answer> actions = continuity.actionReports().stream()
+                .limit(MAX_INCIDENTS)
+                .map(ProofsCommand::describe)
+                .toList();
+        if (!actions.isEmpty()) {
+            answer.with("actions", actions).with("blockedActions", continuity.blockedActions());
+        }
         continuity.automaticActionsStopped().ifPresent(stopped -> answer.with(StatusCommand.ACTIONS, stopped));
         output.print(answer.with("checkpoint", continuity.checkpoint()));
         return ExitCode.DONE;
+    }
+
+    private static Answer describe(ActionReport run) {
+        return Answer.inWords(run.toString())
+                .with("action", run.action())
+                .with("trouble", run.trouble().id())
+                .with("subject", run.subject())
+                .with("incident", run.incident())
+                .with("node", run.node())
+                .with("at", run.at())
+                .with("outcome", run.outcome().id())
+                .with("detail", run.detail());
     }
 
     private static Answer describe(Proof proof) {

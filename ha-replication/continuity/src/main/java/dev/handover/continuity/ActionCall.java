@@ -1,0 +1,68 @@
+package dev.handover.continuity;
+
+import dev.handover.continuity.ActionReport.Outcome;
+import dev.handover.logging.Loggers;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Calls an action of the application on a thread of its own, so that one that hangs can be given up. */
+final class ActionCall {
+    /** Time after which an action is interrupted. */
+    static final Duration LIMIT = Duration.ofMinutes(1);
+
+    private static final Logger LOG = Loggers.of(ActionCall.class);
+    private static final long LOOK_MILLIS = 20;
+
+    private final ActionRun run;
+    private final Thread thread;
+    private volatile @Nullable Throwable failure;
+
+    ActionCall(ActionRun run, TroubleAction action, Trouble trouble) {
+        this.run = run;
+        thread = new Thread(() -> call(action, trouble), "handover-" + run.report().node() + "-action");
+        thread.setDaemon(true);
+    }
+
+    private void call(TroubleAction action, Trouble trouble) {
+        try {
+            action.run(trouble);
+        } catch (Throwable e) { // also an error must not count as success
+            failure = e;
+            LOG.warn("[{}] the action {} has failed", run.report().node(), run.report().title(), e);
+        }
+    }
+
+    /**
+     * Calls the action, and returns the run as it has ended.
+     *
+     * @throws InterruptedException if the node is closed; the action is interrupted, too
+     */
+    ActionRun await(BooleanSupplier isStopped, LongSupplier millis, LongSupplier nanos) throws InterruptedException {
+        long begun = nanos.getAsLong();
+        thread.start();
+        try {
+            for (thread.join(LOOK_MILLIS); thread.isAlive(); thread.join(LOOK_MILLIS)) {
+                if (isStopped.getAsBoolean()) {
+                    return run.ended(Outcome.STOPPED, "automatic actions were stopped", millis.getAsLong());
+                } else if (nanos.getAsLong() - begun > LIMIT.toNanos()) {
+                    return run.ended(Outcome.FAILED, "it has not returned within a minute", millis.getAsLong());
+                }
+            }
+        } finally {
+            thread.interrupt();
+        }
+        Throwable thrown = failure;
+        if (thrown != null) {
+            return run.ended(Outcome.FAILED, "it threw " + thrown, millis.getAsLong());
+        }
+        return run.ended(run.counts() ? Outcome.WAITING : Outcome.TOLD, "", millis.getAsLong());
+    }
+
+    /** Returns whether the action is still running, although it may have been interrupted. */
+    boolean isAlive() {
+        return thread.isAlive();
+    }
+}
