@@ -27,7 +27,7 @@ groups:
           summary: "{{ $labels.group }} can commit nothing: its leader {{ $labels.node }} waits for a replica that does not answer, or for its disk"
           remedy: "the log of that node names what has to come back, the configuration store or a node; restart nothing before"
       - alert: HandoverNoLeader
-        expr: max by (group) (max by (cluster, namespace, job, group) (last_over_time(handover_leads[1d])) * 0 unless max by (cluster, namespace, job, group) (handover_leads == 1) unless max by (cluster, namespace, job, group) (handover_stalled == 1))
+        expr: max by (group) (max by (cluster, namespace, job, group) (last_over_time(handover_leads[1d])) * 0 unless max by (cluster, namespace, job, group) (handover_leads == 1) unless max by (cluster, namespace, job, group) (handover_stalled == 1) unless max by (cluster, namespace, job, group) (handover_site_leads == 0 and handover_site_age_seconds < 10))
         for: 10s
         labels:
           severity: critical
@@ -178,6 +178,46 @@ groups:
         annotations:
           summary: "the last proof of surviving '{{ $labels.failure }}' is too old (90 days, or handover.continuity.max-proof-age), or missed its target"
           remedy: "do a drill, or find out what took so long; docs/continuity.md"
+      - alert: HandoverSiteBehind
+        expr: max by (cluster, namespace, job, group) (handover_site_leads >= 0) unless max by (cluster, namespace, job, group) (handover_site_age_seconds <= 60)
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the following site has no recent copy of {{ $labels.group }}"
+          remedy: "ha-admin site status on both sites; docs/second-site.md"
+      - alert: HandoverSiteBlocked
+        expr: max by (cluster, namespace, job, group) (handover_site_blocked) > 0
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.group }} is not copied between the sites, or its switch has not ended"
+          remedy: "ha-admin site status names the remedy; docs/second-site.md"
+      - alert: HandoverBudgetBurns
+        expr: (sum by (cluster, namespace, job, budget) (increase(handover_budget_events_total{outcome="bad"}[1h])) / sum by (cluster, namespace, job, budget) (increase(handover_budget_events_total[1h])) > 14.4 * (1 - max by (cluster, namespace, job, budget) (handover_budget_target)) and sum by (cluster, namespace, job, budget) (increase(handover_budget_events_total{outcome="bad"}[5m])) / sum by (cluster, namespace, job, budget) (increase(handover_budget_events_total[5m])) > 14.4 * (1 - max by (cluster, namespace, job, budget) (handover_budget_target)) and max by (cluster, namespace, job, budget) (increase(handover_budget_events_total{outcome="bad"}[1h])) > 2.5) or (sum by (cluster, namespace, job, budget) (increase(handover_budget_events_total{outcome="bad"}[6h])) / sum by (cluster, namespace, job, budget) (increase(handover_budget_events_total[6h])) > 6 * (1 - max by (cluster, namespace, job, budget) (handover_budget_target)) and sum by (cluster, namespace, job, budget) (increase(handover_budget_events_total{outcome="bad"}[30m])) / sum by (cluster, namespace, job, budget) (increase(handover_budget_events_total[30m])) > 6 * (1 - max by (cluster, namespace, job, budget) (handover_budget_target)) and max by (cluster, namespace, job, budget) (increase(handover_budget_events_total{outcome="bad"}[6h])) > 2.5)
+        for: 0s
+        labels:
+          severity: critical
+        annotations:
+          summary: "the error budget {{ $labels.budget }} burns quickly"
+          remedy: "look at the open incidents on the operations page; docs/budgets-and-actions.md"
+      - alert: HandoverBudgetDrains
+        expr: (sum by (cluster, namespace, job, budget) (increase(handover_budget_events_total{outcome="bad"}[1d])) / sum by (cluster, namespace, job, budget) (increase(handover_budget_events_total[1d])) > 3 * (1 - max by (cluster, namespace, job, budget) (handover_budget_target)) and sum by (cluster, namespace, job, budget) (increase(handover_budget_events_total{outcome="bad"}[2h])) / sum by (cluster, namespace, job, budget) (increase(handover_budget_events_total[2h])) > 3 * (1 - max by (cluster, namespace, job, budget) (handover_budget_target)) and max by (cluster, namespace, job, budget) (increase(handover_budget_events_total{outcome="bad"}[1d])) > 2.5) or (sum by (cluster, namespace, job, budget) (increase(handover_budget_events_total{outcome="bad"}[3d])) / sum by (cluster, namespace, job, budget) (increase(handover_budget_events_total[3d])) > 1 * (1 - max by (cluster, namespace, job, budget) (handover_budget_target)) and sum by (cluster, namespace, job, budget) (increase(handover_budget_events_total{outcome="bad"}[6h])) / sum by (cluster, namespace, job, budget) (increase(handover_budget_events_total[6h])) > 1 * (1 - max by (cluster, namespace, job, budget) (handover_budget_target)) and max by (cluster, namespace, job, budget) (increase(handover_budget_events_total{outcome="bad"}[3d])) > 2.5)
+        for: 0s
+        labels:
+          severity: warning
+        annotations:
+          summary: "the error budget {{ $labels.budget }} will not last for 30 days"
+          remedy: "find the errors before the next change; docs/budgets-and-actions.md"
+      - alert: HandoverActionBlocked
+        expr: max by (cluster, namespace, job) (handover_actions_blocked) > 0
+        for: 0s
+        labels:
+          severity: critical
+        annotations:
+          summary: "an action of the application had no effect twice, and no longer runs"
+          remedy: "ha-admin proofs names it; find the cause, then ha-admin drills acknowledge"
       - alert: HandoverClockWrong
         expr: abs(handover_clock_error_seconds) > 1
         for: 1m
@@ -194,6 +234,14 @@ groups:
         annotations:
           summary: "the clocks of the nodes differ by {{ $value | humanizeDuration }}, and it is not known which one is right"
           remedy: "check the time synchronisation of each host; docs/monitoring.md, clocks"
+      - alert: HandoverCriticalRisk
+        expr: max by (cluster, namespace, job) (handover_risks{severity="critical"}) > 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} critical risks: one failure would lose data or stop the service"
+          remedy: "'ha-admin risks' names them with their remedies; docs/risks.md"
       - alert: HandoverEventsDropped
         expr: increase(handover_events_dropped_events_total[10m]) > 0
         for: 0s

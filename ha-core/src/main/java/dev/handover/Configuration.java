@@ -37,6 +37,9 @@ public record Configuration(
     /** Maximum number of removed nodes that are remembered. */
     public static final int MAX_REMOVED = 64;
 
+    /** With two sites, the epoch jumps to the next multiple of this number when the other site begins to lead. */
+    public static final long EPOCHS_PER_TURN = 1_000_000_000;
+
     /** Sorts the in-sync set and checks all values. */
     public Configuration {
         inSync = inSync.stream().sorted().toList();
@@ -174,6 +177,11 @@ public record Configuration(
      */
     public boolean commitsWithoutOne() {
         return commitQuorum() < inSync.size();
+    }
+
+    /** Returns whether this site only copies the group from another one, so that none of its replicas may lead. */
+    public boolean followsOtherSite() {
+        return epoch >= EPOCHS_PER_TURN && leader.node().equals(NodeId.OTHER_SITE);
     }
 
     /** Returns whether an operator has removed the node from the group. */

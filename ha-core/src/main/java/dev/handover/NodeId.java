@@ -12,6 +12,9 @@ public record NodeId(String value) implements Comparable<NodeId> {
      */
     public static final String TOOL = "ha-admin";
 
+    /** Stands for the leader of a group on a site that follows the other one. No node of two sites may have this id. */
+    public static final NodeId OTHER_SITE = new NodeId("other-site");
+
     /** Checks the name. */
     public NodeId {
         Names.check("node id", value);

@@ -1,10 +1,11 @@
 package dev.handover;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The files of the project, for tests that compare the manual with the code. */
 public final class ProjectFiles {
@@ -31,11 +32,22 @@ public final class ProjectFiles {
 
     /** Returns the Java files of a library, such as {@code ha-replication}, which may consist of several modules. */
     public static List<Path> sources(String library) throws IOException {
-        try (Stream<Path> files = Files.walk(ROOT.resolve(library))) {
-            return files.filter(file -> file.toString().endsWith(".java"))
-                    .filter(file -> file.toString().contains("/src/main/java/"))
-                    .sorted()
-                    .toList();
+        List<Path> found = new ArrayList<>();
+        collectSources(ROOT.resolve(library), found);
+        return found.stream().sorted().toList();
+    }
+
+    /** Does not enter {@code target}, where files come and go while other modules are built. */
+    private static void collectSources(Path directory, List<Path> found) throws IOException {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+            for (Path entry : entries) {
+                String name = entry.toString();
+                if (name.endsWith(".java") && name.contains("/src/main/java/")) {
+                    found.add(entry);
+                } else if (!entry.endsWith("target") && Files.isDirectory(entry)) {
+                    collectSources(entry, found);
+                }
+            }
         }
     }
 

@@ -50,6 +50,7 @@ final class AdminCodec {
             case DRAIN -> 6;
             case RESUME -> 7;
             case DRILL -> 8;
+            case SITE -> 9;
         };
     }
 
@@ -64,6 +65,7 @@ final class AdminCodec {
             case 6 -> AdminVerb.DRAIN;
             case 7 -> AdminVerb.RESUME;
             case 8 -> AdminVerb.DRILL;
+            case 9 -> AdminVerb.SITE;
             default -> throw in.error("adminRequest.verb", code + " is unknown");
         };
     }

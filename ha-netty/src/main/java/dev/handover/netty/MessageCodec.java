@@ -79,7 +79,9 @@ final class MessageCodec {
             return Wire.PROMISE;
         } else if (message instanceof Message.Beat) {
             return Wire.BEAT;
-        } else if (message instanceof SnapshotChunk || message instanceof Message.Timings) {
+        } else if (message instanceof SnapshotChunk
+                || message instanceof Message.Timings
+                || message instanceof Message.Site) {
             return Wire.SNAPSHOT_CHUNK;
         } else if (message instanceof SnapshotAck) {
             return Wire.SNAPSHOT_ACK;
@@ -151,6 +153,8 @@ final class MessageCodec {
             return 4L + registers.content().length;
         } else if (message instanceof Message.Timings timings) {
             return SnapshotCodec.size(SnapshotCodec.asChunk(timings));
+        } else if (message instanceof Message.Site site) {
+            return SnapshotCodec.size(SnapshotCodec.asChunk(site));
         }
         throw unknown(message);
     }
@@ -252,6 +256,8 @@ final class MessageCodec {
             out.writeBytes(registers.content());
         } else if (message instanceof Message.Timings timings) {
             SnapshotCodec.encode(SnapshotCodec.asChunk(timings), out);
+        } else if (message instanceof Message.Site site) {
+            SnapshotCodec.encode(SnapshotCodec.asChunk(site), out);
         } else {
             throw unknown(message);
         }

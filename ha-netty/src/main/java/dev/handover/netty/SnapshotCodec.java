@@ -14,6 +14,8 @@ final class SnapshotCodec {
     static final int OFFER_BYTES = 8 + 16 + 3 * 8 + 16 + 4 + 8 + 8 + 4;
 
     /** No snapshot has this id, because theirs are random UUIDs, whose version is 4. */
+    private static final UUID SITE = new UUID(0x7369_7465_0000_0000L, 0);
+
     private static final UUID TIMINGS = new UUID(0x7469_6d69_6e67_7300L, 0);
 
     private SnapshotCodec() {}
@@ -33,9 +35,17 @@ final class SnapshotCodec {
         return new SnapshotChunk(TIMINGS, 0, timings.content());
     }
 
+    /** Returns the form of a message about the second site, which an older release ignores. */
+    static SnapshotChunk asChunk(Message.Site site) {
+        return new SnapshotChunk(SITE, 0, site.content());
+    }
+
     static Message decodeChunk(WireReader in) throws WireFormatException {
         SnapshotChunk chunk = new SnapshotChunk(
                 in.uuid("snapshotChunk.id"), in.i64("snapshotChunk.offset"), in.bytes("snapshotChunk.data"));
+        if (chunk.id().equals(SITE) && chunk.offset() == 0) {
+            return new Message.Site(chunk.data());
+        }
         return chunk.id().equals(TIMINGS) && chunk.offset() == 0 ? new Message.Timings(chunk.data()) : chunk;
     }
 

@@ -33,6 +33,7 @@ package dev.handover.netty;
  *             (an older release takes it for an answer of another epoch, and ignores it)
  *             SNAPSHOT_CHUNK with the id "timings" (filled with zeros) and offset 0 has a node's timings as its data
  *             (an older release drops it, because it has not joined the group that it names)
+ *             SNAPSHOT_CHUNK with the id "site" (filled with zeros) and offset 0 has a message between two sites
  *             REGISTERS has its content behind a four-byte length
  *             ADMIN_REQUEST and ADMIN_REPLY have their text behind a four-byte length
  * </pre>

@@ -183,6 +183,7 @@ final class Messages {
                     new Message.Beat(n.get(0), n.get(1) > 0, n.subList(2, 4), n.subList(3, 6)),
                     new Message.Registers(n.toString().getBytes(StandardCharsets.UTF_8)),
                     new Message.Timings(n.toString().getBytes(StandardCharsets.UTF_8)),
+                    new Message.Site(n.toString().getBytes(StandardCharsets.UTF_8)),
                     new ReadIndexRequest(n.get(0)),
                     new ReadIndexReply(n.get(0), n.get(1)),
                     new LeaseRequest(n.get(0), n.get(1), n.get(2)),

@@ -80,6 +80,9 @@ import org.springframework.util.unit.DataSize;
  *     way back to an older release.
  * @param transferWhenSlow Whether this node gives its leaderships to other nodes when its disk, process or network is
  *     clearly slower than theirs. True by default.
+ * @param otherSite All nodes of another site that keeps a warm copy, or whose groups this site copies, as
+ *     b1=host1:7101,b2=host2:7101. Set it on both sites. There is no other site when it is not set.
+ * @param secondSite Whether this node is of the second site, which begins by copying. False by default.
  * @param recordFailovers Whether this node records the failovers of its groups, as proof of what the application
  *     survives. True by default.
  * @param continuity Targets for failovers, and the key that signs their records.
@@ -126,6 +129,8 @@ record HandoverProperties(
         @Nullable DataSize maxPendingSize,
         @Nullable Integer maxFeatureLevel,
         @Nullable Boolean transferWhenSlow,
+        @Nullable String otherSite,
+        @Nullable Boolean secondSite,
         @Nullable Boolean recordFailovers,
         @DefaultValue Continuity continuity,
         @DefaultValue Drills drills,

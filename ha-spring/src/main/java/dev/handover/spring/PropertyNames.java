@@ -22,6 +22,8 @@ final class PropertyNames {
             Map.entry("heartbeat", "handover.heartbeat"),
             Map.entry("minInSync", "handover.min-in-sync"),
             Map.entry("spare", "handover.spare"),
+            Map.entry("otherSite", "handover.other-site"),
+            Map.entry("secondSite", "handover.second-site"),
             Map.entry("a lease of", "handover.read-leases"),
             Map.entry("featureLevel", "handover.max-feature-level"),
             Map.entry("maxCommandBytes", "handover.max-command-size"),

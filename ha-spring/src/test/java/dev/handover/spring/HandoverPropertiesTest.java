@@ -183,6 +183,8 @@ class HandoverPropertiesTest {
         handover.cluster                   | zookeeper      | ZooKeeper's own
         handover.command-timeout           | 0s             | PT0S is no time to wait
         handover.continuity.target.killed  | 0s             | the target for killed is PT0S; use a time above 0
+        handover.other-site                | b1:7101        | is not node=host:port
+        handover.second-site               | true           | secondSite is set without otherSite
         handover.continuity.availability   | 0.999          | such as 99.9
         handover.continuity.max-proof-age  | 9999d          | at most 3650 days
         handover.command-timeout           | 1ms            | commandTimeout PT0.001S is not between

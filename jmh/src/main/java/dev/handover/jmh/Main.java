@@ -5,13 +5,15 @@ import dev.handover.jmh.cluster.FaultBenchmark;
 import dev.handover.jmh.groups.ManyGroups;
 import dev.handover.jmh.groups.ReadKinds;
 import dev.handover.jmh.shared.LargeMap;
+import dev.handover.jmh.sites.SiteBenchmark;
 import dev.handover.jmh.snapshots.SnapshotBenchmark;
 import java.util.Arrays;
 
 /**
  * Entry point of the jar. {@code cluster} compares whole clusters, {@code groups} measures many groups on three nodes,
- * {@code reads} measures every kind of read, {@code snapshots} measures the cost of snapshots, and {@code shared}
- * measures a large shared map. All other arguments are passed to JMH.
+ * {@code reads} measures every kind of read, {@code snapshots} measures the cost of snapshots, {@code sites}
+ * measures two sites, and {@code shared} measures a large shared map.
+ * All other arguments are passed to JMH.
  */
 public final class Main {
     private Main() {}
@@ -22,6 +24,8 @@ public final class Main {
             ClusterBenchmark.main(arguments);
         } else if (arguments.length > 0 && arguments[0].equals(FaultBenchmark.COMMAND)) {
             FaultBenchmark.main(Arrays.copyOfRange(arguments, 1, arguments.length));
+        } else if (arguments.length > 0 && arguments[0].equals(SiteBenchmark.COMMAND)) {
+            SiteBenchmark.main(Arrays.copyOfRange(arguments, 1, arguments.length));
         } else if (arguments.length > 0 && arguments[0].equals("groups")) {
             ManyGroups.main(Arrays.copyOfRange(arguments, 1, arguments.length));
         } else if (arguments.length > 0 && arguments[0].equals("reads")) {

@@ -22,7 +22,8 @@ final class ActionCall {
 
     ActionCall(ActionRun run, TroubleAction action, Trouble trouble) {
         this.run = run;
-        thread = new Thread(() -> call(action, trouble), "handover-" + run.report().node() + "-action");
+        thread = new Thread(
+                () -> call(action, trouble), "handover-" + run.report().node() + "-action");
         thread.setDaemon(true);
     }
 
@@ -31,7 +32,11 @@ final class ActionCall {
             action.run(trouble);
         } catch (Throwable e) { // also an error must not count as success
             failure = e;
-            LOG.warn("[{}] the action {} has failed", run.report().node(), run.report().title(), e);
+            LOG.warn(
+                    "[{}] the action {} has failed",
+                    run.report().node(),
+                    run.report().title(),
+                    e);
         }
     }
 

@@ -106,7 +106,9 @@ record ActionLedger(List<ActionRun> runs, List<String> others) {
         List<ActionRun> all = new ArrayList<>(known.runs);
         Set<String> recent = incidents.stream()
                 .filter(incident -> incident.closed() == null
-                        || incident.closed().plus(COMES_BACK).isAfter(next.report().at()))
+                        || incident.closed()
+                                .plus(COMES_BACK)
+                                .isAfter(next.report().at()))
                 .map(Incident::id)
                 .collect(Collectors.toSet());
         for (ActionRun old : known.runs) {

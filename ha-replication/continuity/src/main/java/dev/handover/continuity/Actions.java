@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Runs the application's actions for the incidents of the cluster. A run is stored in the {@link ActionLedger} before it
- * begins, so no other node repeats it, even if this one dies. The first action starts a thread, which looks at what the
- * node already knows twice a second, and asks the store only when there is something to do.
+ * Runs the application's actions for the incidents of the cluster. A run is stored in the {@link ActionLedger} before
+ * it begins, so no other node repeats it, even if this one dies. The first action starts a thread, which looks at what
+ * the node already knows twice a second, and asks the store only when there is something to do.
  */
 final class Actions implements AutoCloseable {
     private static final Logger LOG = Loggers.of(Actions.class);
@@ -227,7 +227,8 @@ final class Actions implements AutoCloseable {
     /** A failover is over before its incident is known, so troubles that have just ended also count. */
     private boolean isRecent(Trouble trouble, Registered action) {
         Instant to = trouble.to();
-        return to == null || !to.isBefore(action.since) && to.plus(ActionLedger.EFFECT).isAfter(now());
+        return to == null
+                || !to.isBefore(action.since) && to.plus(ActionLedger.EFFECT).isAfter(now());
     }
 
     private ActionRun planned(Registered action, Incident incident, Trouble trouble) {

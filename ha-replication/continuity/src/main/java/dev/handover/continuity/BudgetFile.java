@@ -30,11 +30,13 @@ final class BudgetFile {
     private static final long CLOSE_MILLIS = 2000;
 
     private final NodeId self;
+    private final Path directory;
     private final Path file;
     private final Semaphore writing = new Semaphore(1);
 
     BudgetFile(NodeId self, Path directory) {
         this.self = self;
+        this.directory = directory;
         file = directory.resolve("_budgets"); // no group has such a name
     }
 
@@ -104,7 +106,7 @@ final class BudgetFile {
                 budget.write(fields);
                 text.append(FlatJson.write(fields)).append('\n');
             }
-            if (Files.isDirectory(file.getParent())) { // a node with logs in memory has no directory
+            if (Files.isDirectory(directory)) { // a node with logs in memory has no directory
                 WholeFile.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
             }
         } catch (IOException e) {

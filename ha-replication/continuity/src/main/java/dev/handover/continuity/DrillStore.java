@@ -104,7 +104,9 @@ final class DrillStore {
             Optional<VersionedRecord> found = answer(records.read(name), deadline);
             T now;
             try {
-                now = found.isEmpty() ? format.begin() : format.decode(found.get().content());
+                now = found.isEmpty()
+                        ? format.begin()
+                        : format.decode(found.get().content());
             } catch (IllegalArgumentException e) {
                 throw new IOException(
                         "the record '" + name + "' of the configuration store cannot be read: " + e.getMessage(), e);

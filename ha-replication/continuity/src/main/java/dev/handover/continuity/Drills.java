@@ -156,8 +156,8 @@ public final class Drills implements AutoCloseable {
     }
 
     /**
-     * Acknowledges the last drill that was missed or aborted, and the {@linkplain Continuity#blockedActions actions that
-     * had no effect twice}. After that, they may run again.
+     * Acknowledges the last drill that was missed or aborted, and the {@linkplain Continuity#blockedActions actions
+     * that had no effect twice}. After that, they may run again.
      *
      * @param by who has investigated it
      * @param note what was found, and who will do what about it until when

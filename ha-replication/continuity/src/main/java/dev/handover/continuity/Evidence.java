@@ -95,7 +95,7 @@ final class Evidence {
     /** Returns the failures that were not tested, because surviving one failure says nothing about the others. */
     static String untested(Failure tested) {
         return Arrays.stream(Failure.values())
-                .filter(failure -> failure != tested && failure != Failure.UNOBSERVED)
+                .filter(failure -> failure != tested && failure.isExpected())
                 .map(Failure::id)
                 .collect(Collectors.joining(" "));
     }

@@ -86,6 +86,12 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         ownProfile = new NodeProfiles(self);
         profiles = new Profiles(ownProfile);
         dependencies = Dependencies.of(self);
+        dependencies.publishIn(profiles);
+    }
+
+    /** Sets where the node's logs and its configuration store are found, for its {@link Dependencies}. */
+    public void dependsOn(Supplier<List<Dependency>> own) {
+        dependencies.ofNode(own);
     }
 
     /**

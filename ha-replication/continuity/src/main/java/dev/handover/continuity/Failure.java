@@ -23,7 +23,9 @@ public enum Failure {
     /** The state was restored from the archive, in an emergency or as a rehearsal. */
     RESTORED("restored", "restored from the archive"),
     /** Another node became the leader, and no surviving node has observed why. */
-    UNOBSERVED("unobserved", "leader lost, cause not observed");
+    UNOBSERVED("unobserved", "leader lost, cause not observed"),
+    /** A person had this site take the group over from the other one. */
+    SITE_LOST("site-lost", "site lost");
 
     private final String id;
     private final String title;
@@ -44,6 +46,11 @@ public enum Failure {
      */
     boolean changesLeader() {
         return this != REBUILT && this != STORE_AWAY && this != RESTORED;
+    }
+
+    /** Returns whether tables list it before it has happened. */
+    boolean isExpected() {
+        return this != UNOBSERVED && this != SITE_LOST;
     }
 
     /** Returns the failure in words, for tables. */

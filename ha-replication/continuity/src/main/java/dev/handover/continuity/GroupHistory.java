@@ -107,7 +107,7 @@ final class GroupHistory {
             NodeId from = led.from() != null ? led.from() : previous == null ? null : leader(previous, led);
             boolean open = to == null && next == null;
             NodeId after = to == null && next != null ? next.from() : to; // a restarted leader may lead again
-            if (from != null && !from.equals(after) && book.lacks(led.identity())) {
+            if (from != null && !from.equals(after) && !led.isSiteSwitch() && book.lacks(led.identity())) {
                 settled = false;
                 long delay = seen.isOwn() ? OWN_DELAY_NANOS : OTHERS_DELAY_NANOS;
                 long left = delay - (nowNanos - led.seenNanos());
@@ -130,15 +130,15 @@ final class GroupHistory {
             Led led, Steps seen, NodeId from, @Nullable NodeId to, Peers peers, @Nullable GroupReads reads) {
         Identity identity = led.identity();
         return new Failover(
-                seen.failure(),
+                led.isSiteLost() ? Failure.SITE_LOST : seen.failure(),
                 false,
                 group,
                 from,
                 to,
                 identity.epoch(),
                 Instant.ofEpochMilli(identity.atMillis()),
-                seen.measured(from, peers, List.copyOf(lostAtWork), reads),
-                seen.detail(),
+                led.isSiteLost() ? null : seen.measured(from, peers, List.copyOf(lostAtWork), reads),
+                led.isSiteLost() ? led.reason() : seen.detail(), // the reason has the most that was lost
                 self);
     }
 

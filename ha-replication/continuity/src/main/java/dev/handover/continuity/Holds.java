@@ -78,7 +78,8 @@ record Holds(List<Hold> holds) {
      * @param burning null if none of its budgets burns
      */
     Holds with(NodeId node, @Nullable String burning, long nowMillis) {
-        Optional<Hold> own = holds.stream().filter(hold -> hold.node.equals(node)).findFirst();
+        Optional<Hold> own =
+                holds.stream().filter(hold -> hold.node.equals(node)).findFirst();
         boolean isFresh = own.filter(hold -> hold.isValid(nowMillis) && nowMillis - hold.atMillis < RENEW_MILLIS)
                 .isPresent();
         if (burning == null ? own.isEmpty() : isFresh) {

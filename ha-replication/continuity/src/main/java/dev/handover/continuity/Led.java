@@ -22,6 +22,15 @@ record Led(Identity identity, long index, long knownIndex, String reason, long s
         return reason.startsWith(HAND_OVER) || reason.startsWith(FAILOVER);
     }
 
+    /** Returns whether this site has begun to lead after a planned switch, which is no failure. */
+    boolean isSiteSwitch() {
+        return reason.startsWith("site switch");
+    }
+
+    boolean isSiteLost() {
+        return reason.startsWith("site lost");
+    }
+
     boolean isHandOver() {
         return reason.startsWith(HAND_OVER);
     }
@@ -29,6 +38,9 @@ record Led(Identity identity, long index, long knownIndex, String reason, long s
     /** Returns the previous leader; null if the reason does not name it. */
     @Nullable
     NodeId from() {
+        if (isSiteLost()) {
+            return NodeId.OTHER_SITE;
+        }
         String prefix = isHandOver() ? HAND_OVER : FAILOVER;
         int end = reason.indexOf('/');
         return reason.startsWith(prefix) && end > prefix.length()

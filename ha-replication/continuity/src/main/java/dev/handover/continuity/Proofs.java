@@ -42,7 +42,7 @@ final class Proofs {
         return together && worse ? earlier : later;
     }
 
-    /** Returns one line for each failure. {@link Failure#UNOBSERVED} is included only if it has happened. */
+    /** Returns one line for each failure. Some are included only if they have happened. */
     static List<Proof> table(Book book, Targets targets, Instant now) {
         Map<Failure, Failover> last = new EnumMap<>(Failure.class);
         Map<Failure, Failover> lastReal = new EnumMap<>(Failure.class);
@@ -64,7 +64,7 @@ final class Proofs {
                     continue;
                 }
             }
-            if (failover != null || failure != Failure.UNOBSERVED) {
+            if (failover != null || failure.isExpected()) {
                 table.add(proof(failure, failover, targets, now));
             }
         }

@@ -60,7 +60,9 @@ class CallerReadsTest {
         read(1000, 1900);
         assertThat(reads.servedSince(0, 2 * SECOND)).contains(true);
         assertThat(reads.ask(2 * SECOND, 8)).isTrue();
-        assertThat(reads.servedSince(2 * SECOND, 4 * SECOND)).as("callers still wait").contains(false);
+        assertThat(reads.servedSince(2 * SECOND, 4 * SECOND))
+                .as("callers still wait")
+                .contains(false);
         reads.answered(2 * SECOND, 5 * SECOND, MIDNIGHT + 5000);
         assertThat(reads.servedSince(4 * SECOND, 6 * SECOND)).contains(false);
         assertThat(reads.servedSince(6 * SECOND, 7 * SECOND)).contains(true);

@@ -100,8 +100,9 @@ class ErrorBudgetTest {
         for (int i = 0; i < 20; i++) {
             minute(1000, 50);
         }
-        assertThat(budget).hasToString("error budget 'orders' (99.9 %) burns: 1000 of 20000 were bad in the last 1 h,"
-                + " 16.7 times what the target allows");
+        assertThat(budget)
+                .hasToString("error budget 'orders' (99.9 %) burns: 1000 of 20000 were bad in the last 1 h,"
+                        + " 16.7 times what the target allows");
         for (int i = 0; i < 3; i++) {
             assertThat(minute(1000, 0)).isEqualTo(State.BURNING);
         }

@@ -71,6 +71,7 @@ final class AdminDesk {
                 CompletableFuture.completedFuture(status(replica.status())
                         + "\ndraining=" + replica.node().isDraining()
                         + "\ndrills=true"
+                        + site(replica)
                         + duplicates(replica.node())
                         + sharedArchive(replica)
                         + failure(replica));
@@ -85,7 +86,15 @@ final class AdminDesk {
             case DRILL ->
                 DrillDesk.done(replica.node().recorder().continuity(), replica.group(), request.argument())
                         .thenApply(AdminDesk::text);
+            case SITE ->
+                SiteDesk.done(replica.group(), replica.site(), replica.node().siteStart(), request.argument())
+                        .thenApply(AdminDesk::text);
         };
+    }
+
+    private static String site(Replica replica) {
+        ReplicaSite site = replica.site();
+        return site == null ? "" : "\nsite=" + site.status().state().id();
     }
 
     private static CompletableFuture<String> changeMembers(Replica replica, String member, boolean remove) {

@@ -47,6 +47,7 @@ final class AwaitedNodes {
         Configuration configuration = now.configuration();
         if (configuration == null
                 || now.fault() != null
+                || configuration.followsOtherSite()
                 || configuration.isRemoved(replica.self().node())) {
             return List.of();
         }

@@ -35,6 +35,10 @@ final class Commands {
 
         /** Returns why this leader accepts no commands, if its disk is nearly full; empty otherwise. */
         String lacksRoom();
+
+        /** Returns the exception for commands while the other site leads; null otherwise. Any thread. */
+        @Nullable
+        HandoverException siteRefusal();
     }
 
     private static final int MAX_BUNCH = 1024;
@@ -513,6 +517,18 @@ final class Commands {
         }
     }
 
+    /** Fails the commands that no leader has received, if the other site leads. The others may still be answered. */
+    void refuseUnsent() {
+        HandoverException elsewhere = firstDue == null ? null : replica.siteRefusal();
+        for (Submission s = firstDue; elsewhere != null && s != null; ) {
+            Submission next = s.nextDue;
+            if (s.copies == 0) {
+                fail(s, elsewhere);
+            }
+            s = next;
+        }
+    }
+
     private HandoverException notSent(Submission late) {
         Rejection refusal = late.refusal();
         if (refusal == Rejection.OVERLOADED || refusal == Rejection.TOO_FEW_IN_SYNC) {
@@ -529,6 +545,10 @@ final class Commands {
     }
 
     private HandoverException exceptionFor(Rejection reason) {
+        HandoverException elsewhere = replica.siteRefusal();
+        if (elsewhere != null) {
+            return elsewhere;
+        }
         String noRoom = reason == Rejection.OVERLOADED ? replica.lacksRoom() : "";
         if (!noRoom.isEmpty()) {
             return new OverloadedException(

@@ -14,6 +14,7 @@ import dev.handover.replication.protocol.RecoveredReplica;
 import dev.handover.replication.protocol.Sessions;
 import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.replication.recovery.SkippedEntries;
+import dev.handover.replication.site.Turns;
 import dev.handover.replication.storage.SnapshotInfo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -316,6 +317,9 @@ final class GroupApplier {
 
     /** Records the new leader for the list of failovers. Errors must not affect the group. */
     private void record(LogEntry barrier) {
+        if (Turns.of(barrier.epoch()) != Turns.of(replica.standing().epoch())) {
+            return; // the other site has recorded its own failovers
+        }
         try {
             replica.node()
                     .recorder()

@@ -70,6 +70,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
     private HaNode(NodeRuntime runtime) {
         this.runtime = runtime;
         runtime.recorder().readsWith(this::readThroughLeader);
+        runtime.recorder().dependsOn(new NodeDependencies(this));
     }
 
     /**
@@ -244,12 +245,24 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
             return false;
         }
         Standing now = replica.board().standing();
+        ReplicaSite site = replica.site();
+        if (site != null && now.followsOtherSite()) {
+            return site.status().otherLeader() != null;
+        }
         return now.role().leads() || now.leader() != null && runtime.connected().contains(now.leader());
     }
 
     /** Returns the records of the configuration store, over this node's connection. */
     public RecordStore records() {
         return runtime.configurationStore().records();
+    }
+
+    /**
+     * Returns the state of a group between two sites; empty without {@link Builder#otherSite}, or if this node has not
+     * joined the group. Does not block.
+     */
+    public Optional<SiteStatus> siteStatus(GroupId group) {
+        return Optional.ofNullable(runtime.replica(group)).map(Replica::site).map(ReplicaSite::status);
     }
 
     /** Returns which failures the groups of this cluster have survived, as recorded by the nodes. */
@@ -554,6 +567,10 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
 
         private HaNode start(ConfigurationStore store, Transport wire, Path directory) {
             NodeOptions checked = options();
+            OtherSite other = checked.otherSite();
+            if (other != null) {
+                other.check(node, voters == null ? Set.of() : voters.addresses().keySet());
+            }
             SpareSupport.check(checked.spare(), store, wire);
             StorageOptions onDisk = storage;
             JournalReader reader = new JournalReader();

@@ -94,8 +94,9 @@ final class LocalLog implements ReplicatedLog {
             return ended;
         }
         HandoverException removal = replica.removal();
-        if (removal != null) {
-            return removal;
+        HandoverException refusal = removal != null ? removal : replica.siteRefusal();
+        if (refusal != null) {
+            return refusal;
         }
         return replica.admission().enter(bytes) ? null : overloaded("commands and reads are in progress here");
     }

@@ -37,7 +37,8 @@ final class NewGroupCheck {
 
     /** Returns why the group does not begin yet; empty if it need not wait. */
     String waitsFor() {
-        return waitsFor;
+        SiteStart site = replica.node().siteStart();
+        return site == null || site.waitsFor(replica.group()).isEmpty() ? waitsFor : site.waitsFor(replica.group());
     }
 
     /**
@@ -46,6 +47,16 @@ final class NewGroupCheck {
      * @param found the group's configuration in the store, if there is one
      */
     CompletableFuture<Optional<VersionedConfiguration>> before(Optional<VersionedConfiguration> found) {
+        SiteStart site = replica.node().siteStart();
+        if (site != null && found.isEmpty() && replica.store().recovered().lineage() == null) {
+            return site.founding(replica.group()).thenCompose(this::unlessArchived);
+        } else if (site != null) {
+            site.founded(replica.group());
+        }
+        return unlessArchived(found);
+    }
+
+    private CompletableFuture<Optional<VersionedConfiguration>> unlessArchived(Optional<VersionedConfiguration> found) {
         Archiver archiver = replica.node().archiver();
         RecoveredReplica log = replica.store().recovered();
         boolean founds = found.isEmpty()

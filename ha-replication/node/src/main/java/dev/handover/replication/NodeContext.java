@@ -73,6 +73,10 @@ interface NodeContext {
     /** Returns the directory of the group's log. */
     Path directoryOf(GroupId group);
 
+    /** Returns what decides which site creates a group; null if there is no other site. */
+    @Nullable
+    SiteStart siteStart();
+
     /** Returns the archive of the groups; null if nothing is archived. */
     @Nullable
     Archiver archiver();

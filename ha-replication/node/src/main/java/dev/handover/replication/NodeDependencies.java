@@ -39,6 +39,9 @@ final class NodeDependencies implements Supplier<List<Dependency>> {
             return log(group, State.DOWN, "this replica has stopped itself: " + status.fault());
         } else if (status.stalled() != null) {
             return log(group, State.DOWN, status.stalled());
+        } else if (status.configuration() != null && status.configuration().followsOtherSite()) {
+            boolean isLed = node.isConnectedWithLeader(group);
+            return log(group, isLed ? State.UP : State.DOWN, "the other site " + (isLed ? "leads" : "is not heard"));
         } else if (status.leader() == null || copies == null || !node.isConnectedWithLeader(group)) {
             return log(group, State.DOWN, "no leader is known");
         } else if (role != Role.LEADER && role != Role.FOLLOWER && role != Role.LEARNER) {

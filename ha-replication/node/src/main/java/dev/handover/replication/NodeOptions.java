@@ -28,7 +28,8 @@ record NodeOptions(
         boolean transferWhenSlow,
         boolean recordsFailovers,
         Targets continuityTargets,
-        @Nullable ArchiveSettings archive) {
+        @Nullable ArchiveSettings archive,
+        @Nullable OtherSite otherSite) {
     private static final int LARGEST_COMMAND = 64 << 20;
     private static final Duration FOR_EVER = Duration.ofDays(36_500);
 

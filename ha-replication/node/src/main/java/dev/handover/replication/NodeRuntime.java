@@ -21,6 +21,7 @@ import dev.handover.replication.protocol.FeatureLevels;
 import dev.handover.replication.protocol.PreferredMoves;
 import dev.handover.replication.recovery.CommittedPosition;
 import dev.handover.replication.storage.Journals;
+import dev.handover.replication.storage.LeftLog;
 import dev.handover.replication.storage.LogStore;
 import dev.handover.replication.storage.OpeningListener;
 import dev.handover.replication.transport.Transport;
@@ -70,6 +71,8 @@ final class NodeRuntime implements SlownessWatch.Host {
     private final CommitAnswers commitAnswers;
     private final NodeIdCheck idCheck = new NodeIdCheck(this);
     private final Peers peers;
+    private final @Nullable SitePeers sitePeers;
+    private final @Nullable SiteStart siteStart;
     private final FailoverRecorder recorder;
     private final @Nullable Archiver archiver;
     private final PreferredMoves preferredMoves = new PreferredMoves();
@@ -125,7 +128,21 @@ final class NodeRuntime implements SlownessWatch.Host {
         disk = threads.disk();
         applier = threads.applier();
         commitAnswers = new CommitAnswers(self, loop, this::committed);
+        OtherSite other = options.otherSite();
+        sitePeers = other == null ? null : new SitePeers(self, other, transport, configurationStore);
+        siteStart = sitePeers == null ? null : new SiteStart(self, sitePeers, configurationStore);
         peers = new Peers(this);
+    }
+
+    /** Returns the connections to the other site; null if there is none. */
+    @Nullable
+    SitePeers sitePeers() {
+        return sitePeers;
+    }
+
+    @Override
+    public @Nullable SiteStart siteStart() {
+        return siteStart;
     }
 
     private @Nullable CommittedPosition committed(GroupId group) {
@@ -495,8 +512,7 @@ final class NodeRuntime implements SlownessWatch.Host {
             }
             LogStore store;
             try {
-                store = logStores.open(
-                        directory.resolve(group.value()), group, self, new OpeningLog(group, self, events::publish));
+                store = open(group);
             } catch (IOException e) {
                 throw new UncheckedIOException(
                         "[" + group + " " + self + "] cannot open the log in " + directory.resolve(group.value()) + ": "
@@ -509,8 +525,12 @@ final class NodeRuntime implements SlownessWatch.Host {
             if (archiver != null) {
                 archiver.add(new ArchivedReplica(
                         replica, replica.forArchive(), replica::commitIndex, replica.board()::lastIndex));
-                replica.logWrites().keepFrom(() -> archiver.neededFrom(group));
             }
+            ReplicaSite site = replica.site();
+            replica.logWrites()
+                    .keepFrom(() -> Math.min(
+                            archiver == null ? Long.MAX_VALUE : archiver.neededFrom(group),
+                            site == null ? Long.MAX_VALUE : site.neededFrom()));
             // Announced first, because the store lets a replica start only if no other process has announced the group
             // under this id.
             announce();
@@ -526,6 +546,20 @@ final class NodeRuntime implements SlownessWatch.Host {
             });
             return replica;
         }
+    }
+
+    /** Opens the log of a group, or a new one if its site has given way to the other one. */
+    private LogStore open(GroupId group) throws IOException {
+        Path place = directory.resolve(group.value());
+        LogStore store = logStores.open(place, group, self, new OpeningLog(group, self, events::publish));
+        String left = siteStart == null ? null : siteStart.whyLeft(group, store.recovered());
+        if (left == null) {
+            return store;
+        }
+        store.endInOrder();
+        store.close();
+        LOG.warn("[{} {}] {}. It is kept in {}", group, self, left, LeftLog.setAside(place, left));
+        return logStores.open(place, group, self, new OpeningLog(group, self, events::publish));
     }
 
     /**
@@ -577,6 +611,9 @@ final class NodeRuntime implements SlownessWatch.Host {
     /** Stops watching for other nodes and answering tools. */
     void unwatch() {
         commitAnswers.close();
+        if (sitePeers != null) {
+            sitePeers.close();
+        }
         synchronized (membership) {
             Registration watch = memberWatch;
             if (watch != null) {

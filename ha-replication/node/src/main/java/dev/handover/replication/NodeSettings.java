@@ -1,6 +1,7 @@
 package dev.handover.replication;
 
 import dev.handover.GroupId;
+import dev.handover.NodeId;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.continuity.Continuity;
@@ -16,10 +17,12 @@ import dev.handover.replication.protocol.SpareSetting;
 import dev.handover.replication.storage.StorageOptions;
 import dev.handover.replication.transport.Transport;
 import dev.handover.replication.voters.Voters;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +67,8 @@ abstract class NodeSettings {
     boolean transferToPreferred = true;
     boolean transferWhenSlow = true;
     boolean recordFailovers = true;
+    private @Nullable SortedMap<NodeId, InetSocketAddress> otherSite;
+    private boolean secondSite;
     Targets continuityTargets = Targets.NONE;
 
     @Nullable
@@ -104,6 +109,27 @@ abstract class NodeSettings {
      */
     public HaNode.Builder voters(String value) {
         voters = Voters.parse(value);
+        return self();
+    }
+
+    /**
+     * Names all nodes of another site, which keeps a warm copy of each group, or whose groups this site copies:
+     * {@code b1=host1:7101,b2=host2:7101,b3=host3:7101}. Set it on both sites. Each site has its own node ids and its
+     * own configuration store, and both have the same {@link #cluster} name. See {@code docs/second-site.md}.
+     *
+     * @throws IllegalArgumentException if the text is not valid; the message names the part and the remedy
+     */
+    public HaNode.Builder otherSite(String value) {
+        otherSite = Voters.addresses("otherSite", value);
+        return self();
+    }
+
+    /**
+     * Sets whether this node is of the second site; default false. The first site creates new groups, and the second
+     * one begins by copying them. The setting stays as it is after a switch or a take-over.
+     */
+    public HaNode.Builder secondSite(boolean value) {
+        secondSite = value;
         return self();
     }
 
@@ -535,6 +561,14 @@ abstract class NodeSettings {
                 transferWhenSlow,
                 recordFailovers,
                 continuityTargets,
-                archive);
+                archive,
+                checkedOtherSite());
+    }
+
+    private @Nullable OtherSite checkedOtherSite() {
+        if (otherSite == null && secondSite) {
+            throw new IllegalArgumentException("secondSite is set without otherSite; name the nodes of the first site");
+        }
+        return otherSite == null ? null : new OtherSite(otherSite, secondSite);
     }
 }

@@ -42,7 +42,10 @@ final class NodeThreads {
             BooleanSupplier lookAtTransfers) {
         loop = new NodeLoop(name + "-loop", options.protocol(), replicas, transport);
         ArchiveSettings archive = options.archive();
-        disk = new DiskWriter(name + "-disk", loop, journals, archive == null ? 0 : archive.backlogBytes());
+        long backlogBytes = Math.max(
+                archive == null ? 0 : archive.backlogBytes(),
+                options.otherSite() == null ? 0 : OtherSite.BACKLOG_BYTES);
+        disk = new DiskWriter(name + "-disk", loop, journals, backlogBytes);
         applier = new Applier(name + "-apply", loop);
         callbackWatch = new CallbackWatch(applier, events, options.commandTimeout());
         snapshots = new SnapshotThread(name + "-snapshot", 500, lookAtSnapshots);

@@ -102,6 +102,7 @@ final class Peers implements TransportListener {
     private final NodeRuntime node;
     private final AdminDesk desk;
     private final VoterLink voters;
+    private final @Nullable SitePeers site;
     private final UUID incarnation = UUID.randomUUID();
     private final Map<NodeId, Hello> connected = new ConcurrentHashMap<>();
     /** Nodes whose host has refused a connection since the last one. */
@@ -120,6 +121,7 @@ final class Peers implements TransportListener {
     Peers(NodeRuntime node) {
         this.node = node;
         desk = new AdminDesk(node);
+        site = node.sitePeers();
         voters = new VoterLink(node.configurationStore(), node.self(), node.transport());
     }
 
@@ -225,7 +227,7 @@ final class Peers implements TransportListener {
 
     /** Begins to connect to the voters, through which the other nodes are found. */
     synchronized void start() {
-        if (!voters.addresses().isEmpty()) {
+        if (!voters.addresses().isEmpty() || site != null) {
             connect();
         }
     }
@@ -233,6 +235,9 @@ final class Peers implements TransportListener {
     private void connect() {
         Map<NodeId, InetSocketAddress> all = new TreeMap<>(addresses);
         all.putAll(voters.addresses());
+        if (site != null) {
+            all.putAll(site.setting().nodes());
+        }
         node.transport().connectTo(isolated ? Map.of() : all);
     }
 
@@ -320,6 +325,9 @@ final class Peers implements TransportListener {
         if (peer.node().equals(node.self()) && !peer.incarnation().equals(incarnation)) {
             return "two processes call themselves node " + node.self() + "; give each its own node id";
         }
+        if (site != null && site.isOfOtherSite(peer.node())) {
+            return null; // it has its own store and its own lineages
+        }
         String stranger = node.idCheck().refusalOf(peer);
         if (stranger != null) {
             return stranger;
@@ -344,6 +352,11 @@ final class Peers implements TransportListener {
 
     @Override
     public void connected(Hello peer) {
+        if (site != null && site.isOfOtherSite(peer.node())) {
+            rejections.remove(peer.node());
+            site.connectionChanged(peer.node(), true);
+            return;
+        }
         voters.connected(peer.node());
         if (peer.node().isTool()) {
             return;
@@ -356,6 +369,10 @@ final class Peers implements TransportListener {
 
     @Override
     public void disconnected(NodeId peer, String reason) {
+        if (site != null && site.isOfOtherSite(peer)) {
+            site.connectionChanged(peer, false);
+            return;
+        }
         voters.disconnected(peer);
         if (peer.isTool()) {
             return;
@@ -366,6 +383,9 @@ final class Peers implements TransportListener {
 
     @Override
     public void refused(NodeId peer) {
+        if (site != null && site.isOfOtherSite(peer)) {
+            return;
+        }
         refusing.add(peer); // before the news, which lets others look
         node.loop().post(new News(News.REFUSED, peer, ""));
     }
@@ -392,6 +412,17 @@ final class Peers implements TransportListener {
 
     @Override
     public void received(Envelope envelope) {
+        NodeId from = envelope.from().node();
+        if (envelope.message() instanceof Message.Site message) {
+            if (site != null) {
+                site.received(from, envelope.group(), message, remembered.containsKey(from));
+            }
+        } else if (site == null || !site.isOfOtherSite(from)) { // the other site must not reach replicas or voters
+            receivedFromOwnSite(envelope);
+        }
+    }
+
+    private void receivedFromOwnSite(Envelope envelope) {
         Message message = envelope.message();
         if (message instanceof Message.AdminRequest request) {
             desk.received(envelope, request);

@@ -41,6 +41,10 @@ final class RedundancyWatch {
     /** Processes a newer configuration. Returns the redundancy if it has changed, and null otherwise. */
     @Nullable
     Redundancy follow(Configuration configuration) {
+        if (configuration.followsOtherSite()) { // no replica of this site counts for a commit
+            now = null;
+            return null;
+        }
         configuration.inSync().stream().map(ReplicaId::node).forEach(seen::add);
         TreeSet<NodeId> expected = new TreeSet<>(seen);
         expected.removeAll(configuration.removed()); // R22: removed nodes are not missing

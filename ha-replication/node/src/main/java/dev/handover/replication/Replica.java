@@ -12,15 +12,19 @@ import dev.handover.event.HaEvent;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.protocol.Beats;
 import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.ReplicaProtocol;
 import dev.handover.replication.recovery.CommittedPosition;
 import dev.handover.replication.recovery.SkippedEntries;
+import dev.handover.replication.site.SiteLink;
 import dev.handover.replication.storage.LogStore;
 import dev.handover.replication.transport.Envelope;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +46,7 @@ final class Replica
                 ConfigurationStoreClient.Owner,
                 Stopping.Owner,
                 SlownessWatch.Group,
+                ReplicaSiteHost.Owner,
                 ReplicaShutdown.Owner {
     private static final Logger LOG = Loggers.of(Replica.class);
 
@@ -88,6 +93,7 @@ final class Replica
     private final MemberChanges memberChanges;
     private final Stopping stopping;
     private final ReplicaShutdown shutdown;
+    private final @Nullable ReplicaSite site;
 
     /**
      * Last tag of a command between nodes. It begins at a random number, so that an answer to an earlier process of
@@ -143,6 +149,10 @@ final class Replica
                 leadershipTransfers,
                 memberChanges,
                 shutdown);
+        SitePeers others = node.sitePeers();
+        site = others == null
+                ? null
+                : ReplicaSite.of(this, core, others, node.configurationStore(), node.maxMessageBytes());
     }
 
     // ---- any thread
@@ -255,6 +265,9 @@ final class Replica
     @Override
     public void skip(SkippedEntries entries) {
         applied.skip(entries);
+        if (site != null) {
+            site.skips(entries.list());
+        }
     }
 
     @Override
@@ -308,6 +321,9 @@ final class Replica
 
     @Override
     public boolean send(NodeId to, Message message) {
+        if (site != null && to.equals(NodeId.OTHER_SITE)) {
+            return site.sentToLeader(message);
+        }
         Envelope envelope = new Envelope(group, self, message);
         if (message instanceof Message.Append append) { // on the event loop
             Runnable copied = requests.sending(append.entries());
@@ -447,6 +463,9 @@ final class Replica
     void received(Envelope envelope) {
         Message message = envelope.message();
         NodeId from = envelope.from().node();
+        if (site != null && !site.passes(from, message)) {
+            return;
+        }
         if (message instanceof Message.OfCore forCore) {
             step(new Event.Received(envelope.from(), forCore));
         } else if (message instanceof Message.SnapshotChunk chunk) {
@@ -561,6 +580,11 @@ final class Replica
             touch();
         }
         guarded(() -> {
+            if (site != null && !shutdown.ended) {
+                site.tick();
+                commands().refuseUnsent();
+                touch();
+            }
             requests.tick(nowNanos());
             leadershipTransfers.tick();
             if (board.followers(core, nowNanos(), node.options().protocol().heartbeatNanos())) {
@@ -593,7 +617,11 @@ final class Replica
 
     /** Returns whether no caller on this node waits for the event loop. */
     private boolean isQuiet() {
-        return requests.isEmpty() && leadershipTransfers.isEmpty() && board.isEmpty() && !stopping.isUnderWay();
+        return site == null // the link needs ticks
+                && requests.isEmpty()
+                && leadershipTransfers.isEmpty()
+                && board.isEmpty()
+                && !stopping.isUnderWay();
     }
 
     /** Tells the node's heartbeats which heartbeats of this group they replace while it is idle. */
@@ -634,13 +662,14 @@ final class Replica
     }
 
     private void propose() {
-        if (shutdown.ended) {
+        SiteLink.Gate gate = site == null ? SiteLink.Gate.OPEN : site.gate();
+        if (shutdown.ended || gate == SiteLink.Gate.SEALED) {
             return;
         }
         boolean gathers = logWrites.isInRound() && core.role().leads() || core.asksToWait(); // R24
         if (!gathers && core.role() != Role.FAULTED) {
             // Commands that wait after a fault were never sent, and fail with that information.
-            requests.propose(nowNanos(), core.role().leads(), room, steps);
+            requests.propose(nowNanos(), core.role().leads(), gate == SiteLink.Gate.DRAINING, room, steps);
         }
         for (Event ask : requests.reads().flush(nowNanos())) {
             steps.ask(ask);
@@ -668,6 +697,46 @@ final class Replica
         node.peers().tellRanks(this);
     }
 
+    // ---- the other site
+
+    /** Returns the link to the other site; null if there is none. Any thread. */
+    @Nullable
+    ReplicaSite site() {
+        return site;
+    }
+
+    @Override
+    public @Nullable HandoverException siteRefusal() {
+        return site == null ? null : site.refusal();
+    }
+
+    @Override
+    public void fromOtherSite(Message message) {
+        received(
+                new Envelope(group, Objects.requireNonNull(core.configuration()).leader(), message));
+    }
+
+    @Override
+    public void release(NodeId from, Message.Forward forward) {
+        requests.received(from, forward, core.role().leads());
+    }
+
+    @Override
+    public long appliedIndex() {
+        return steps.appliedIndex();
+    }
+
+    @Override
+    public CompletableFuture<?> confirm() {
+        touch();
+        return reads().ask(false, nowNanos() + node.options().commandTimeout().toNanos()).future;
+    }
+
+    @Override
+    public List<LogEntry> readCommitted(long fromIndex, int maxBytes) throws IOException {
+        return new ArchivedReplica(this, forArchive, this::commitIndex, board::lastIndex).read(fromIndex, maxBytes);
+    }
+
     // ---- the end
 
     @Override
@@ -684,6 +753,9 @@ final class Replica
     public CompletableFuture<Void> endParts(HandoverException reason) {
         CompletableFuture<Void> noted = storeClient.commitNotes().note(committed());
         payloads.close();
+        if (site != null) {
+            site.end();
+        }
         requests.end(reason);
         leadershipTransfers.end(reason);
         memberChanges.end(reason);

@@ -78,12 +78,18 @@ final class Requests {
         }
     }
 
-    /** Proposes all waiting commands as one event. */
-    void propose(long nowNanos, boolean leads, DiskRoom room, CoreSteps core) {
+    /**
+     * Proposes all waiting commands as one event.
+     *
+     * @param drains whether only those are proposed that other nodes have sent, because the site is being switched
+     */
+    void propose(long nowNanos, boolean leads, boolean drains, DiskRoom room, CoreSteps core) {
         batch.clear();
         pendingAnswers.drainTo(batch);
-        commands.flush(nowNanos, batch);
-        if (acknowledgement != null) {
+        if (!drains) {
+            commands.flush(nowNanos, batch);
+        }
+        if (acknowledgement != null && !drains) {
             batch.add(acknowledgement);
             acknowledgement = null;
         }

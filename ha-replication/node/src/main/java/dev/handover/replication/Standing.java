@@ -19,4 +19,9 @@ record Standing(
     boolean isLastCopy(ReplicaId replica) {
         return configuration != null && configuration.inSync().equals(List.of(replica));
     }
+
+    /** Returns whether this site only copies the group from the other one. */
+    boolean followsOtherSite() {
+        return configuration != null && configuration.followsOtherSite();
+    }
 }

@@ -223,7 +223,7 @@ final class StatusBoard {
 
     private boolean stands(Waiter waiter) {
         Standing now = standing;
-        if (!waiter.inSync) {
+        if (!waiter.inSync || now.followsOtherSite()) { // none is in sync there; the read shows that it has caught up
             return now.leader() != null;
         }
         return now.isInSync(replica.self()) && (now.role() == Role.FOLLOWER || now.role() == Role.LEADER);

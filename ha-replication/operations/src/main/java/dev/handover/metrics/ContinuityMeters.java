@@ -30,6 +30,9 @@ final class ContinuityMeters {
     static void ofNode(HaNode node, MeterRegistry registry, List<Meter> meters) {
         Tags tags = Tags.of("node", node.id().value());
         for (Failure failure : Failure.values()) {
+            if (failure == Failure.SITE_LOST) {
+                continue; // it is recorded without a measurement, so it is no proof
+            }
             Tags tagged = tags.and("failure", failure.id());
             meters.add(gauge(
                     HandoverMeter.PROOF_AGE,

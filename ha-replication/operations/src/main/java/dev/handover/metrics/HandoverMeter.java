@@ -238,12 +238,19 @@ enum HandoverMeter {
             "seconds",
             "largest difference between the clocks of two nodes; 0 while that is a second at most",
             "node"),
-    RISKS(
-            "handover.risks",
+    SITE_LEADS("handover.site.leads", "", "1 if this site leads the group, 0 if it follows", "group", "node"),
+    SITE_AGE(
+            "handover.site.age",
+            "seconds",
+            "the copy on the following site is complete up to this long ago; NaN if that is not known",
+            "group",
+            "node"),
+    SITE_BLOCKED(
+            "handover.site.blocked",
             "",
-            "number of risks of the whole cluster that have this severity; NaN while they are not known",
-            "node",
-            "severity"),
+            "1 if copying is blocked, or a switch of sites has not ended",
+            "group",
+            "node"),
     BUDGET_EVENTS(
             "handover.budget.events",
             "",
@@ -266,6 +273,12 @@ enum HandoverMeter {
             "budget"),
     ACTIONS_BLOCKED(
             "handover.actions.blocked", "", "actions of the application that had no effect twice and wait", "node"),
+    RISKS(
+            "handover.risks",
+            "",
+            "number of risks of the whole cluster that have this severity; NaN while they are not known",
+            "node",
+            "severity"),
     FAILURES(
             "handover.failures",
             "failures",

@@ -149,6 +149,7 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
                         group,
                         status -> status.shared().isEmpty() ? 0 : 1));
             }
+            SiteMeters.ofGroup(owner.node, owner.registry, group, tags, meters);
             OutboxMeters.ofGroup(owner.node, owner.registry, group, tags, meters);
             shared = SharedMeters.start(owner.node, owner.registry, group, tags);
         }

@@ -148,10 +148,11 @@ public final class OpsHealth {
 
     /**
      * Returns whether the threads of the node run. A replica that has stopped itself, or does not lead, does not change
-     * the answer, because a restart of the process might not help.
+     * the answer, because a restart of the process might not help. The exception is a replica whose site has given way
+     * to the other one: it needs nothing but a restart.
      */
     public CompletableFuture<Answer> live() {
-        return check("live", () -> null, node::alive, () -> "node " + node.id());
+        return check("live", () -> OpsSites.left(node).orElse(null), node::alive, () -> "node " + node.id());
     }
 
     /**

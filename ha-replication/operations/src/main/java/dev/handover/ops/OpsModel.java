@@ -261,6 +261,7 @@ public final class OpsModel implements AutoCloseable {
         shown.addAll(OpsSharedStates.items(node));
         shown.addAll(OpsOutboxes.items(node));
         shown.addAll(OpsArchives.items(node));
+        shown.addAll(OpsSites.items(node));
         shown.addAll(OpsBudgets.items(node.continuity()));
         shown.addAll(DrillActions.items(node));
         shown.addAll(OpsContinuity.items(node.continuity()));

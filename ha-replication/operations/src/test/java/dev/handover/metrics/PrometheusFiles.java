@@ -93,7 +93,8 @@ final class PrometheusFiles {
                         // also when no node is left to say so, and whatever another cluster with such a group does
                         "max by (group) (max" + cluster + "(last_over_time(" + leads + "[1d])) * 0 unless max" + cluster
                                 + "(" + leads + " == 1) unless max" + cluster + "(" + name(HandoverMeter.STALLED)
-                                + " == 1))",
+                                + " == 1) unless max" + cluster + "(" + name(HandoverMeter.SITE_LEADS) + " == 0 and "
+                                + name(HandoverMeter.SITE_AGE) + " < 10))", // the other site leads
                         "10s",
                         "critical",
                         "nobody leads {{ $labels.group }}",
@@ -234,6 +235,21 @@ final class PrometheusFiles {
                                 + "handover.continuity.max-proof-age), or missed its target",
                         "do a drill, or find out what took so long; docs/continuity.md"),
                 new Alert(
+                        "HandoverSiteBehind", // also if the age is not known
+                        "max" + cluster + "(" + name(HandoverMeter.SITE_LEADS) + " >= 0) unless max" + cluster + "("
+                                + name(HandoverMeter.SITE_AGE) + " <= 60)",
+                        "1m",
+                        "warning",
+                        "the following site has no recent copy of {{ $labels.group }}",
+                        "ha-admin site status on both sites; docs/second-site.md"),
+                new Alert(
+                        "HandoverSiteBlocked",
+                        "max" + cluster + "(" + name(HandoverMeter.SITE_BLOCKED) + ") > 0",
+                        "30s",
+                        "critical",
+                        "{{ $labels.group }} is not copied between the sites, or its switch has not ended",
+                        "ha-admin site status names the remedy; docs/second-site.md"),
+                new Alert(
                         "HandoverBudgetBurns",
                         burns("14.4", "1h", "5m") + " or " + burns("6", "6h", "30m"),
                         "0s",
@@ -271,6 +287,14 @@ final class PrometheusFiles {
                         "the clocks of the nodes differ by {{ $value | humanizeDuration }}, and it is not known which "
                                 + "one is right",
                         "check the time synchronisation of each host; docs/monitoring.md, clocks"),
+                new Alert(
+                        "HandoverCriticalRisk",
+                        "max by (cluster, namespace, job) (" + name(HandoverMeter.RISKS)
+                                + "{severity=\"critical\"}) > 0",
+                        "30m",
+                        "warning",
+                        "{{ $value }} critical risks: one failure would lose data or stop the service",
+                        "'ha-admin risks' names them with their remedies; docs/risks.md"),
                 new Alert(
                         "HandoverEventsDropped",
                         "increase(" + name(HandoverMeter.DROPPED_EVENTS) + "[10m]) > 0",
@@ -322,7 +346,8 @@ final class PrometheusFiles {
             String expression =
                     switch (meter) {
                         case TAKE_OVER, TRANSFER_PAUSE -> name + "_max{group=~\\\"$group\\\"}";
-                        case DROPPED_EVENTS, BUDGET_EVENTS, SWITCH_STEPS, PARTITION_MOVES -> "increase(" + name + "[5m])";
+                        case DROPPED_EVENTS, BUDGET_EVENTS, SWITCH_STEPS, PARTITION_MOVES ->
+                            "increase(" + name + "[5m])";
                         case FAILED_TRANSFERS, CONFIGURATIONS, REPLICAS_DIFFER, SNAPSHOTS, LOST_CONNECTIONS ->
                             "increase(" + name + "{group=~\\\"$group\\\"}[5m])";
                         case COMMIT_INDEX, APPLIED_INDEX, LAST_INDEX -> "rate(" + name + "{group=~\\\"$group\\\"}[1m])";

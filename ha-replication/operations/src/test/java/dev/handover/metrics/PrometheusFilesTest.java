@@ -332,6 +332,30 @@ class PrometheusFilesTest {
                 + series(PrometheusFiles.name(HandoverMeter.BUDGET_TARGET) + labels + "}", "0.999x431");
     }
 
+    /** A following site, which loses the other one after five minutes. */
+    @Test
+    void shouldFireOnAFollowingSiteOnlyWhenItsCopyGrowsOld() throws Exception {
+        needPromtool();
+        String test = "rule_files: [" + PrometheusFiles.RULES.toAbsolutePath().normalize() + "]\n"
+                + "evaluation_interval: 15s\ntests:\n  - interval: 15s\n    input_series:\n"
+                + series(HandoverMeter.SERVES, "g", "b", "0x40")
+                + series(HandoverMeter.SITE_LEADS, "g", "b", "0x40")
+                + series(HandoverMeter.SITE_AGE, "g", "b", "0.5x20 15+15x20")
+                + "    alert_rule_test:\n"
+                + none("5m", "HandoverNoLeader") + none("6m", "HandoverSiteBehind")
+                + "      - eval_time: 6m\n        alertname: HandoverNoLeader\n        exp_alerts:\n" + noLeader("g")
+                + fires(
+                        "8m",
+                        "HandoverSiteBehind",
+                        "{severity: warning, group: g}",
+                        "the following site has no recent copy of g",
+                        "ha-admin site status on both sites; docs/second-site.md");
+        promtool(
+                "test",
+                "rules",
+                Files.writeString(directory.resolve("test.yml"), test).toString());
+    }
+
     /** Node b is slow for a minute, hands over, and counts as slow for ten more. */
     @Test
     void shouldFireOnlyForANodeThatStaysSlow() throws Exception {

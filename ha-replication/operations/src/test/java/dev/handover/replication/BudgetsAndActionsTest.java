@@ -56,7 +56,8 @@ class BudgetsAndActionsTest {
         assertThat(ToolProvider.getSystemJavaCompiler()
                         .run(null, null, null, "-proc:none", "-cp", classPath, source.toString()))
                 .isZero();
-        try (URLClassLoader loader = new URLClassLoader(new URL[] {classes.toUri().toURL()})) {
+        try (URLClassLoader loader =
+                new URLClassLoader(new URL[] {classes.toUri().toURL()})) {
             install = loader.loadClass("Safeguards")
                     .getMethod("install", HaNode.class, Guard.class, Runnable.class, Consumer.class);
         }

@@ -113,6 +113,7 @@ final class Admin {
         }
         GroupId group = name.equals("drain")
                         || name.startsWith("drills ")
+                        || name.startsWith("site ")
                         || (name.equals("status") && !arguments.has("--group"))
                 ? null
                 : GroupId.of(arguments.required("--group"));
@@ -125,6 +126,8 @@ final class Admin {
                 return arguments.has("--resume") ? drain.resume(node, output) : drain.drain(node, output);
             } else if (name.startsWith("drills ")) {
                 return new DrillCommands(arguments, output, access).drills(name.substring("drills ".length()));
+            } else if (name.startsWith("site ")) {
+                return SiteCommands.run(name.substring("site ".length()), arguments, output, in, access);
             } else if (group == null) {
                 return new StatusCommand(access).all(output);
             } else if (name.equals("status")) {

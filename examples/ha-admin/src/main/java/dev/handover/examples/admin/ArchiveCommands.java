@@ -155,6 +155,7 @@ final class ArchiveCommands {
         Path directory = Path.of(arguments.required("--to"));
         try (ArchiveStore archive = store();
                 ConfigurationStore store = Store.connect(arguments)) {
+            SiteCommands.checkLeads(store, group, 0, arguments);
             RestorePlan plan = restore(archive, group).plan(store, RecoveryCommands.dialled(arguments));
             output.say("The state to restore of group " + group + " is that after entry "
                     + plan.loss().index() + " of " + plan.loss().time() + " in history " + plan.lineage() + ": "

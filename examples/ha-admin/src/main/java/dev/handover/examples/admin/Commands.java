@@ -36,6 +36,9 @@ final class Commands {
     private static final CommandOption CONFIRMATION =
             of("--yes-i-lose-data", "GROUP", "the group's name, instead of being asked for it");
 
+    private static final CommandOption SITE_LOST = flag(
+            SiteCommands.OTHER_SITE_WAS_LOST, "also for a group that this site follows; the other site then gives way");
+
     private static final CommandOption VOTERS = of(
             "--voters",
             "LIST",
@@ -174,6 +177,36 @@ final class Commands {
                                     BY),
                             CLUSTER)),
             new Command(
+                    "site status",
+                    "which site leads each group, and how old the copy on the other one is",
+                    "Asks the nodes of one site. Exit code 4 says that nothing is being copied, or a person has to act.",
+                    all(List.of(ANY_GROUP), CLUSTER)),
+            new Command(
+                    "site switch",
+                    "gives the groups to the other site, without loss",
+                    "Run it against the site that leads. Commands wait for some round trips between the sites, and are"
+                            + " then refused with the name of the other site's leader.",
+                    all(List.of(ANY_GROUP), CLUSTER)),
+            new Command(
+                    "site take-over",
+                    "makes this site lead after the other one was lost",
+                    "Run it against the site that follows. It first shows the most that can be lost, and is refused"
+                            + " while the other site answers.",
+                    all(
+                            List.of(
+                                    ANY_GROUP,
+                                    flag("--dry-run", "only shows what can be lost"),
+                                    of("--confirm", "WORD", "the word take-over, instead of being asked for it")),
+                            CLUSTER)),
+            new Command(
+                    "site follow",
+                    "gives up this site's copy of a group, and copies the other site again",
+                    "For a copy that is blocked. The nodes of this site must be restarted afterwards, and then keep"
+                            + " their present logs in directories left-N.",
+                    all(
+                            List.of(GROUP, of("--confirm", "WORD", "the word follow, instead of being asked for it")),
+                            CLUSTER)),
+            new Command(
                     "transfer",
                     "gives the leadership to another node",
                     "Asks the leader to hand over while everybody is served. Fails, and nothing has changed, if the target is not"
@@ -255,6 +288,7 @@ final class Commands {
                                             "the group's other copies, as far as they can be read from here; refused if one of"
                                                     + " them holds more"),
                                     DIAL,
+                                    SITE_LOST,
                                     CONFIRMATION,
                                     flag("--store-was-lost", "the configuration store's data is gone"),
                                     flag(
@@ -314,7 +348,9 @@ final class Commands {
                             + " and waits for them. Removes the configuration and the boot records and says which. Asks for the"
                             + " group's name. It refuses while a node of the group runs. A data directory that is left cannot be"
                             + " used any more.",
-                    all(List.of(word("GROUP", "name of the group"), DIAL, CONFIRMATION), CLUSTER)),
+                    all(
+                            List.of(word("GROUP", "name of the group"), DIAL, SITE_LOST, SITE_LOST, CONFIRMATION),
+                            CLUSTER)),
             new Command(
                     "store copy",
                     "moves a stopped cluster from ZooKeeper to voters, or back",

@@ -33,11 +33,12 @@ final class RecoveryCommands {
         this.in = in;
     }
 
-    ExitCode forceRecover(Path directory) throws IOException, RecoveryRefusedException {
+    ExitCode forceRecover(Path directory) throws IOException, RecoveryRefusedException, RefusedException {
         try (ConfigurationStore store = Store.connect(arguments);
                 ForcedRecovery recovery = plan(directory, store)) {
             boolean done = recovery.isDone();
             if (!done) {
+                SiteCommands.checkLeads(store, recovery.group(), recovery.highestEpoch(), arguments);
                 output.say("This begins a new history of group " + recovery.group() + ". " + recovery.loss()
                         + ". It cannot be undone, and every other copy of the old history is refused from then on.");
             }
@@ -58,12 +59,13 @@ final class RecoveryCommands {
                 : ForcedRecovery.plan(directory, store, storeWasLost, others(), dialled(arguments), Store.PATIENCE);
     }
 
-    ExitCode forget(List<String> names) throws IOException, RecoveryRefusedException {
+    ExitCode forget(List<String> names) throws IOException, RecoveryRefusedException, RefusedException {
         if (names.size() > 1 || (names.size() == 1 && arguments.has("--group"))) {
             throw new IllegalArgumentException("name one group, not " + names);
         }
         GroupId group = GroupId.of(names.isEmpty() ? arguments.required("--group") : names.get(0));
         try (ConfigurationStore store = Store.connect(arguments)) {
+            SiteCommands.checkLeads(store, group, 0, arguments);
             GroupRemoval removal = GroupRemoval.plan(group, store, dialled(arguments), Store.PATIENCE);
             output.say("This removes group " + group + " from "
                     + store.description().name() + ". " + removal.loss() + ".");

@@ -243,7 +243,7 @@ final class StatusCommand {
                 break;
             }
         }
-        String leading = problemOfLeader(stored, replicas, store);
+        String leading = stored.followsOtherSite() ? problemOfCopy(replicas) : problemOfLeader(stored, replicas, store);
         if (!leading.isEmpty()) {
             problems.add(leading);
         }
@@ -277,6 +277,13 @@ final class StatusCommand {
             }
         }
         return problems;
+    }
+
+    private static String problemOfCopy(List<Status> replicas) {
+        return !replicas.isEmpty()
+                        && replicas.stream().allMatch(each -> each.field("site").equals("follows"))
+                ? ""
+                : "not all replicas follow the other site; 'ha-admin site status' says why";
     }
 
     private static String problemOfLeader(Configuration stored, List<Status> replicas, StoreDescription store) {
@@ -353,7 +360,7 @@ final class StatusCommand {
     /** Returns the nodes that have started with the group, have not been removed from it, and are not in sync. */
     private List<NodeId> missing(GroupId group, Configuration stored) throws IOException {
         return Store.answer(store.startedNodes(group), store).stream()
-                .filter(node -> !stored.isRemoved(node))
+                .filter(node -> !stored.isRemoved(node) && !stored.followsOtherSite())
                 .filter(node -> stored.inSync().stream()
                         .noneMatch(replica -> replica.node().equals(node)))
                 .toList();

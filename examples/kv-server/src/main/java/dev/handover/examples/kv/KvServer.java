@@ -136,6 +136,11 @@ final class KvServer implements AutoCloseable {
                 .snapshotInterval(options.snapshotInterval())
                 .snapshotMarginEntries(options.snapshotMargin())
                 .storage(options.storage());
+        String otherSite = options.otherSite();
+        if (otherSite != null) {
+            settings.otherSite(otherSite);
+        }
+        settings.secondSite(options.secondSite());
         Integer spare = options.spare();
         if (spare != null) {
             settings.spare(spare);

@@ -43,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  * @param failureTimeout a silent leader is given up after it
  * @param minInSync writes are refused while fewer replicas are in sync
  * @param spare number of in-sync replicas that a write does not wait for; null for the group's default
+ * @param otherSite the nodes of the other site; null if there is none
+ * @param secondSite whether this node is of the second site
  * @param learner it follows, is never in sync and never leads
  * @param priority how much this node should lead
  * @param zone data centre or rack of this node; null if unknown
@@ -71,6 +73,8 @@ record Options(
         Duration failureTimeout,
         int minInSync,
         @Nullable Integer spare,
+        @Nullable String otherSite,
+        boolean secondSite,
         boolean learner,
         int priority,
         @Nullable String zone,
@@ -91,7 +95,7 @@ record Options(
                     + " [--timeout 5s] [--max-clients 10000] [--failure-timeout 500ms] [--min-in-sync 1] [--spare 0|1] [--learner no]"
                     + " [--priority 0] [--zone NAME] [--snapshot-interval 60m] [--snapshot-margin 65536] [--segment-size 64m] [--disk-reserve 64m]"
                     + " [--ops HOST:PORT] [--ops-token FILE] [--ops-tls no] [--tls-certificate FILE --tls-key FILE --tls-trust FILE]"
-                    + " [--archive STORE] [--archive-keys FILE] [--rehearse no]";
+                    + " [--other-site ID=HOST:PORT,...] [--second-site no] [--archive STORE] [--archive-keys FILE] [--rehearse no]";
 
     static final String HELP = USAGE
             + """
@@ -118,6 +122,8 @@ record Options(
               --min-in-sync N         writes are refused while fewer replicas are in sync; default 1
               --spare 0|1             1: of three or more replicas, a write does not wait for the slowest; 0: it waits for all;
                                       default 1, and 0 for data from an earlier preview
+              --other-site LIST       all nodes of another site, with their --peer addresses, written as --voters; on both sites
+              --second-site yes|no    yes: this site begins by copying the group from the other one; default no
               --learner yes|no        yes: this node follows and answers clients that have said READONLY, but is never in sync
                                       and never leads; default no
               --priority N            how much this node should lead, compared with the others, -1000 to 1000; default 0
@@ -162,6 +168,8 @@ record Options(
             "--failure-timeout",
             "--min-in-sync",
             "--spare",
+            "--other-site",
+            "--second-site",
             "--learner",
             "--priority",
             "--zone",
@@ -224,6 +232,8 @@ record Options(
                         value -> time(value, Duration.ofMillis(50), Duration.ofMinutes(1))),
                 optional(values, "--min-in-sync", "1", value -> number(value, 1, 100)),
                 values.containsKey("--spare") ? required(values, "--spare", value -> number(value, 0, 1)) : null,
+                values.containsKey("--other-site") ? required(values, "--other-site", Options::otherSite) : null,
+                optional(values, "--second-site", "no", Options::yes),
                 optional(values, "--learner", "no", Options::yes),
                 optional(values, "--priority", "0", value -> number(value, -1000, 1000)),
                 values.containsKey("--zone") ? required(values, "--zone", Options::zone) : null,
@@ -273,6 +283,11 @@ record Options(
             throw new IllegalArgumentException("--" + e.getMessage(), e);
         }
         return voters;
+    }
+
+    private static String otherSite(String nodes) {
+        HaNode.builder(NodeId.of("any")).otherSite(nodes); // only checks them
+        return nodes;
     }
 
     private static boolean rehearse(Map<String, String> values) {

@@ -291,6 +291,11 @@ public sealed interface Message {
     record Timings(byte[] content) implements Message {}
 
     /**
+     * Sent between two sites, and within one. The package {@code dev.handover.replication.site} defines the content.
+     */
+    record Site(byte[] content) implements Message {}
+
+    /**
      * Sent by an operator's tool to any node.
      *
      * @param requestId returned with the answer
@@ -321,7 +326,12 @@ public sealed interface Message {
          * Change or run failover drills as the argument says, in lines of {@code name=value}. Releases that support
          * this have the field {@code drills} in their status.
          */
-        DRILL
+        DRILL,
+        /**
+         * Report on the second site, switch to it, or take over, as the argument says. Nodes that know another site
+         * have the field {@code site} in their status.
+         */
+        SITE
     }
 
     /**

@@ -249,6 +249,21 @@ public final class ReplicaProtocol {
         return state.log.lastIndex();
     }
 
+    /** Returns the index of the first entry that the log still holds. */
+    public long firstIndex() {
+        return state.log.firstIndex();
+    }
+
+    /** Returns the epoch of an entry from the one before {@link #firstIndex} to the last; negative for any other. */
+    public long epochAt(long index) {
+        return state.log.epochAt(index);
+    }
+
+    /** Returns the timestamp of the last entry; 0 if there never was one. */
+    public long lastTimestamp() {
+        return state.log.lastTimestamp();
+    }
+
     /** Returns the index up to which everything is on disk. */
     public long durableIndex() {
         return state.log.durableIndex();

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * the two do not belong together. Null means that the replica may start.
  */
 final class StartRefusals {
+    private static final String GAVE_WAY = "This site has given way to the other one. Restart this node: it then keeps"
+            + " this log in a directory left-N, and follows the other site with a new one";
+
     private StartRefusals() {}
 
     /** The store has recorded a later start than this one. */
@@ -24,6 +27,9 @@ final class StartRefusals {
 
     static @Nullable String contradiction(ReplicaState state, Configuration configuration) {
         if (state.lineage != null && !state.lineage.equals(configuration.lineage())) {
+            if (configuration.followsOtherSite()) {
+                return GAVE_WAY;
+            }
             return "The data directory belongs to lineage " + state.lineage + ", the group's configuration to lineage "
                     + configuration.lineage()
                     + ": its history was replaced by a forced recovery, or this is another group's data. "
@@ -58,6 +64,9 @@ final class StartRefusals {
 
     /** A running replica has received a configuration of another lineage. */
     static String replacedHistory(ReplicaState state, Configuration configuration) {
+        if (configuration.followsOtherSite()) {
+            return GAVE_WAY;
+        }
         return "The group's history was replaced: the configuration is now of lineage " + configuration.lineage()
                 + ", this replica's data of " + state.lineage
                 + ". Move the directory aside and start this node with an empty data directory to follow the group";

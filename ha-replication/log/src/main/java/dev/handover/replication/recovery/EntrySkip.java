@@ -60,6 +60,10 @@ public final class EntrySkip {
         }
         VersionedConfiguration found = answer(store.read(group))
                 .orElseThrow(() -> new RecoveryRefusedException("the configuration store knows no group " + group));
+        if (found.configuration().followsOtherSite()) {
+            throw new RecoveryRefusedException("this site only follows group " + group + ". Skip the entry on the site"
+                    + " that leads. If replicas have stopped here, run 'ha-admin site follow' afterwards");
+        }
         record(index, epoch, found.configuration());
         return announce(index, epoch, found);
     }

@@ -341,6 +341,11 @@ public final class ForcedRecovery implements Closeable {
         }
     }
 
+    /** Returns the highest epoch that the chosen replica has adopted. */
+    public long highestEpoch() {
+        return log.highestEpoch();
+    }
+
     /** Returns the group, whose name the operator must confirm. */
     public GroupId group() {
         return log.group();

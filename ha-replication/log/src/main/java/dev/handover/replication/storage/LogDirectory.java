@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  *   place      {@link LogPlace}, while the log is open
  * new/         a log being made
  * damaged-n/   logs that were set aside, each with a file why.txt; nothing here ever reads or deletes them
+ * left-n/      logs of a site that gave way, each as log/ with a file why.txt; never read or deleted here, either
  * </pre>
  */
 final class LogDirectory {
@@ -112,10 +113,28 @@ final class LogDirectory {
         Path aside = directory.resolve("damaged-" + n);
         disk.rename(log(), aside);
         disk.forceDirectory(directory);
+        explain(aside, why);
+        return aside;
+    }
+
+    /** Moves the log to {@code left-n/log} and returns {@code left-n}. */
+    Path leave(String why) throws IOException {
+        int n = 1;
+        while (Files.exists(directory.resolve("left-" + n))) {
+            n++;
+        }
+        Path left = create(disk, directory.resolve("left-" + n));
+        explain(left, why);
+        disk.rename(log(), left.resolve("log"));
+        disk.forceDirectory(left);
+        disk.forceDirectory(directory);
+        return left;
+    }
+
+    private void explain(Path aside, String why) throws IOException {
         try (Disk.WritableFile file = disk.open(aside.resolve("why.txt"))) {
             Disk.writeFully(file, ByteBuffer.wrap((why + "\n").getBytes(StandardCharsets.UTF_8)), 0);
         }
-        return aside;
     }
 
     /** Removes a file that a crash has left incomplete. */

@@ -37,7 +37,25 @@ public record Voters(SortedMap<NodeId, InetSocketAddress> addresses) {
         if (text.strip().equals(SELF)) {
             return new Voters(new TreeMap<>());
         }
-        Map<NodeId, InetSocketAddress> addresses = new TreeMap<>();
+        SortedMap<NodeId, InetSocketAddress> addresses = addresses("voters", text);
+        if (addresses.size() != 1 && addresses.size() != 3 && addresses.size() != 5) {
+            throw new IllegalArgumentException("voters '" + text + "' are " + addresses.size()
+                    + " nodes; name 1, 3 or 5. "
+                    + (addresses.size() == 2
+                            ? "The third voter of a pair can be a witness, which holds no data"
+                            : "Further nodes need not be voters"));
+        }
+        return new Voters(addresses);
+    }
+
+    /**
+     * Reads any number of nodes with their addresses, in the same form.
+     *
+     * @param setting name of the setting, for messages
+     * @throws IllegalArgumentException if the text is not valid; the message names the part and the remedy
+     */
+    public static SortedMap<NodeId, InetSocketAddress> addresses(String setting, String text) {
+        SortedMap<NodeId, InetSocketAddress> addresses = new TreeMap<>();
         for (String part : text.split(",", -1)) {
             String one = part.strip();
             if (one.isEmpty() && part.equals(text.substring(text.lastIndexOf(',') + 1)) && !addresses.isEmpty()) {
@@ -46,37 +64,32 @@ public record Voters(SortedMap<NodeId, InetSocketAddress> addresses) {
             int equals = one.indexOf('=');
             int colon = one.lastIndexOf(':');
             if (equals < 1 || colon < equals + 2) {
-                throw new IllegalArgumentException("voters '" + text + "': '" + one
+                throw new IllegalArgumentException(setting + " '" + text + "': '" + one
                         + "' is not node=host:port; write for example a=host1:7101,b=host2:7101,c=host3:7101");
             }
             NodeId node;
             try {
                 node = NodeId.of(one.substring(0, equals).strip());
             } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException("voters '" + text + "': " + e.getMessage(), e);
+                throw new IllegalArgumentException(setting + " '" + text + "': " + e.getMessage(), e);
             }
             String host = one.substring(equals + 1, colon).strip();
             String plain = host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
             if (!HOST.matcher(plain).matches()) { // with another separator, the first node would be the only voter
-                throw new IllegalArgumentException("voters '" + text + "': '" + host + "' is no host name or address;"
-                        + " separate the voters with commas, as in a=host1:7101,b=host2:7101,c=host3:7101");
+                throw new IllegalArgumentException(
+                        setting + " '" + text + "': '" + host + "' is no host name or address;"
+                                + " separate the nodes with commas, as in a=host1:7101,b=host2:7101,c=host3:7101");
             }
-            InetSocketAddress address = InetSocketAddress.createUnresolved(plain, port(text, one.substring(colon + 1)));
+            InetSocketAddress address =
+                    InetSocketAddress.createUnresolved(plain, port(setting, text, one.substring(colon + 1)));
             if (addresses.put(node, address) != null) {
-                throw new IllegalArgumentException("voters '" + text + "': node " + node + " is there twice");
+                throw new IllegalArgumentException(setting + " '" + text + "': node " + node + " is there twice");
             }
         }
-        if (addresses.size() != 1 && addresses.size() != 3 && addresses.size() != 5) {
-            throw new IllegalArgumentException("voters '" + text + "' are " + addresses.size()
-                    + " nodes; name 1, 3 or 5. "
-                    + (addresses.size() == 2
-                            ? "The third voter of a pair can be a witness, which holds no data"
-                            : "Further nodes need not be voters"));
-        }
-        return new Voters(new TreeMap<>(addresses));
+        return addresses;
     }
 
-    private static int port(String text, String value) {
+    private static int port(String setting, String text, String value) {
         try {
             int port = Integer.parseInt(value.strip());
             if (port > 0 && port < 65536) {
@@ -85,7 +98,7 @@ public record Voters(SortedMap<NodeId, InetSocketAddress> addresses) {
         } catch (NumberFormatException e) {
             // is refused below, as one that is too high
         }
-        throw new IllegalArgumentException("voters '" + text + "': port '" + value + "' is not in 1..65535");
+        throw new IllegalArgumentException(setting + " '" + text + "': port '" + value + "' is not in 1..65535");
     }
 
     /** Returns the voters, for the node with this name. */

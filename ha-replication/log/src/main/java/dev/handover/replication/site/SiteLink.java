@@ -1,0 +1,305 @@
+package dev.handover.replication.site;
+
+import static dev.handover.replication.site.LinkState.millis;
+
+import dev.handover.Configuration;
+import dev.handover.NodeId;
+import dev.handover.ReplicaId;
+import dev.handover.Role;
+import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.ProtocolOptions;
+import dev.handover.replication.protocol.ReplicaProtocol;
+import dev.handover.replication.site.SiteMessage.Ask;
+import dev.handover.replication.site.SiteMessage.Tell;
+import dev.handover.replication.site.SiteMessage.Wish;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects one replica with the other site. Only the thread that steps the replica's core may use it. The shell calls
+ * {@link #tick} every few milliseconds, passes on the messages for {@code other-site}, and obeys the {@link #gate}.
+ */
+public final class SiteLink {
+    private static final long ASK_NANOS = millis(250);
+
+    /** What the shell may pass to the core. */
+    public enum Gate {
+        /** Everything. */
+        OPEN,
+        /** No command that arrives from now on. */
+        DRAINING,
+        /** No command at all, no read, and no request for a read index. */
+        SEALED
+    }
+
+    private final LinkState state;
+    private final boolean second;
+    private final Following following;
+    private final Copying copying;
+    private final Completeness completeness;
+    private final Supplying supplying;
+    private final Beginning beginning;
+    private final GivingWay givingWay;
+    private final Parting parting;
+    /** W7: nodes of this site whose question is answered when the log is durable. */
+    private final Map<NodeId, Long> freezers = new TreeMap<>();
+
+    private @Nullable SiteSwitch switching;
+    private long askedNanos = LinkState.NEVER;
+    private boolean served;
+
+    /**
+     * Creates the link of a replica.
+     *
+     * @param others the nodes of the other site
+     * @param second whether this node is set to be of the second site
+     */
+    public SiteLink(
+            SiteHost host,
+            ReplicaProtocol core,
+            ReplicaId self,
+            ProtocolOptions options,
+            List<NodeId> others,
+            boolean second) {
+        this.second = second;
+        state = new LinkState(host, core, self, options, List.copyOf(others), this::report);
+        following = new Following(state);
+        copying = new Copying(state, following);
+        completeness = new Completeness(state);
+        supplying = new Supplying(state);
+        beginning = new Beginning(state, copying);
+        givingWay = new GivingWay(state);
+        parting = new Parting(state);
+    }
+
+    /** Returns whether the replica has started, and has not stopped. Until then, the link ignores messages. */
+    public boolean isRunning() {
+        return state.isRunning();
+    }
+
+    /** Returns what the shell may pass to the core now. */
+    public Gate gate() {
+        if (state.isRunning() && givingWay.isSealed()) {
+            return Gate.SEALED;
+        }
+        return switching == null ? Gate.OPEN : switching.gate();
+    }
+
+    /** Returns whether commands are to be refused, because the other site leads. */
+    public boolean refusesCommands() {
+        return state.isRunning() && (state.configuration().followsOtherSite() || givingWay.yields());
+    }
+
+    /** W8: returns whether the other site serves in a later turn, and this one does not follow yet. */
+    public boolean yields() {
+        return state.isRunning() && givingWay.yields();
+    }
+
+    /** Looks at a message from a node of this site, and returns whether the core may get it (W10). */
+    public boolean admits(Message message) {
+        if (message instanceof Message.Append) {
+            givingWay.hasLeader();
+        }
+        return parting.admits(message);
+    }
+
+    /** Returns the state of this replica, as the other nodes get it. */
+    public Report report() {
+        ReplicaProtocol core = state.core;
+        if (!state.isRunning()) {
+            return Report.ofStore(second, core.configuration());
+        }
+        Configuration now = state.configuration();
+        Report.Copy copy = new Report.Copy(
+                state.self.logId(),
+                core.lastIndex(),
+                state.lastEpoch(),
+                core.lastTimestamp(),
+                core.commitIndex(),
+                core.durableIndex() == core.lastIndex() && !copying.installs(),
+                !state.options.learner() && !now.isRemoved(state.self.node()),
+                state.host.storeAnswers(),
+                state.options.minInSync(),
+                completeness.ageMillis(),
+                state.silentMillis());
+        boolean serves = core.role() == Role.LEADER && !now.followsOtherSite() && !givingWay.yields();
+        return new Report(Report.Site.of(second, now), copy, serves, parting.index());
+    }
+
+    /** Returns the reports that nodes of the other site have sent within the last seconds. */
+    public Map<NodeId, Report> otherSite() {
+        Map<NodeId, Report> reports = new TreeMap<>();
+        state.fresh(any -> true).forEach(heard -> reports.put(heard.node(), heard.report()));
+        return reports;
+    }
+
+    /** Returns why this replica cannot copy, with the remedy; empty if it can, or need not. */
+    public String blocked() {
+        return copying.blocked();
+    }
+
+    /** Does what is due. Each part may change the role of the core, or stop it. */
+    public void tick() {
+        if (switching != null) {
+            switching.tick();
+            switching = switching.hasEnded() ? null : switching;
+        }
+        beginning.tick();
+        whileRunning(givingWay::tick);
+        whileRunning(parting::tick);
+        whileRunning(following::tick);
+        whileRunning(this::copy);
+        whileRunning(supplying::tick);
+        whileRunning(this::tell);
+    }
+
+    private void whileRunning(Runnable part) {
+        if (state.isRunning()) {
+            part.run();
+        }
+    }
+
+    private void copy() {
+        if (state.follows()) {
+            copying.tick();
+            LinkState.Heard leader = state.leader();
+            completeness.tick(copying.agreed() != null && leader != null && isCopied(leader.report()) ? leader : null);
+        } else {
+            copying.reset();
+            completeness.reset();
+        }
+    }
+
+    private boolean isCopied(Report other) {
+        return other.turn() == state.turn() - 1;
+    }
+
+    private void tell() {
+        boolean serves = state.core.role() == Role.LEADER;
+        if (serves != served || state.now() - askedNanos >= ASK_NANOS) {
+            served = serves;
+            askedNanos = state.now();
+            state.askAll();
+        }
+        if (!freezers.isEmpty() && state.core.durableIndex() == state.core.lastIndex() && !copying.installs()) {
+            freezers.forEach((mate, id) -> state.host.send(mate, new Tell(id, report())));
+            freezers.clear();
+        }
+    }
+
+    /** Handles that the connection with a node of the other site was made or lost. */
+    public void connectionChanged(NodeId node) {
+        askedNanos = LinkState.NEVER;
+        copying.connectionChanged(node);
+    }
+
+    /** Handles a message from a node of either site. */
+    public void received(NodeId from, SiteMessage message) {
+        if (!state.isRunning()) {
+            if (message instanceof SiteMessage.Pull || message instanceof SiteMessage.PullChunk) {
+                state.host.send(from, new SiteMessage.Refusal(message.id(), false, "its replica does not run"));
+            }
+        } else if (state.others.contains(from)) {
+            fromOtherSite(from, message);
+        } else if (message instanceof Tell tell) {
+            beginning.answered(from, tell);
+        } else if (message instanceof Ask ask && ask.wish() == Wish.FREEZE) {
+            copying.freeze();
+            freezers.put(from, ask.id());
+        } else if (message instanceof Ask ask) {
+            state.host.send(from, new Tell(ask.id(), report()));
+        }
+    }
+
+    private void fromOtherSite(NodeId from, SiteMessage message) {
+        if (message instanceof Ask ask) {
+            if (ask.wish() != Wish.INQUIRY) {
+                heard(from, ask.report());
+            }
+            Report own = report();
+            state.host.send(from, new Tell(ask.id(), own));
+            if (ask.wish() == Wish.PROOF && own.serves()) {
+                supplying.prove(from, ask.id());
+            }
+        } else if (message instanceof Tell tell) {
+            heard(from, tell.report());
+        } else if (message instanceof SiteMessage.Pull || message instanceof SiteMessage.PullChunk) {
+            supplying.asked(from, message);
+        } else if (state.follows() && message instanceof SiteMessage.Proof proof) {
+            completeness.proven(proof, copying.agreed());
+        } else if (state.follows()) {
+            copying.answered(from, message);
+            whileRunning(this::copy);
+        }
+    }
+
+    private void heard(NodeId from, Report report) {
+        state.heard(from, report);
+        givingWay.heard(report);
+    }
+
+    /** Handles a message that the replica has sent to {@code other-site}. Acknowledgements are not needed. */
+    public void sentToLeader(Message message) {
+        if (state.follows() && message instanceof Message.ReadIndexRequest request) {
+            completeness.requested(request);
+        } else if (state.follows() && message instanceof Message.SnapshotAck ack) {
+            copying.acknowledged(ack);
+        }
+    }
+
+    /**
+     * W5: gives the group to the other site.
+     *
+     * @return what has happened, in words; fails with {@link IllegalArgumentException} if nothing was changed
+     */
+    public CompletableFuture<String> switchOver() {
+        return attempt(() -> {
+            if (!report().serves() || gate() != Gate.OPEN || switching != null) {
+                throw new IllegalArgumentException("node " + state.self.node() + " does not serve as leader, or a"
+                        + " switch is under way; ask the leader on the site that leads");
+            } else if (!state.host.storeAnswers()) {
+                throw new IllegalArgumentException("the configuration store of this site does not answer");
+            }
+            SiteSwitch begun = new SiteSwitch(state);
+            switching = begun;
+            return begun.result;
+        });
+    }
+
+    /** W7: returns what a take-over can lose; fails with {@link IllegalArgumentException} if it would be refused. */
+    public CompletableFuture<Loss> plan() {
+        return whileFollowing(beginning::plan);
+    }
+
+    /**
+     * W7: makes this site lead without the other one.
+     *
+     * @param shownIndex {@link Loss#lastIndex} of the plan that a person has confirmed
+     * @return fails with {@link IllegalArgumentException} if nothing was changed
+     */
+    public CompletableFuture<Loss> takeOver(long shownIndex) {
+        return whileFollowing(() -> beginning.takeOver(shownIndex));
+    }
+
+    private CompletableFuture<Loss> whileFollowing(Supplier<CompletableFuture<Loss>> request) {
+        return attempt(() -> {
+            if (!state.follows()) {
+                throw new IllegalArgumentException("this site does not follow the other one, or the replica of node "
+                        + state.self.node() + " does not run; look at 'ha-admin site status'");
+            }
+            return request.get();
+        });
+    }
+
+    private static <T> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> request) {
+        try {
+            return request.get();
+        } catch (IllegalArgumentException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+}

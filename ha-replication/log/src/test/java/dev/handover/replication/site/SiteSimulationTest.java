@@ -1,0 +1,47 @@
+package dev.handover.replication.site;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.handover.Repetitions;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Simulates two sites with real cores and links. {@code -Dsite.seeds=N} and {@code -Dsite.first=N} choose the seeds. */
+@Tag(Repetitions.TAG)
+class SiteSimulationTest {
+    @Test
+    void shouldLoseOnlyWhatATakeOverHasShownAndEndWithOneLeader() {
+        long first = Long.getLong("site.first", 0);
+        Map<String, Integer> counts = new TreeMap<>();
+        for (long seed = first; seed < first + Long.getLong("site.seeds", Repetitions.of(20, 300)); seed++) {
+            SiteWorld world = new SiteWorld(seed);
+            try {
+                world.run();
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("seed " + seed + ": " + e.getMessage() + "\n" + world.story(), e);
+            }
+            world.counts.forEach((what, number) -> counts.merge(what, number, Integer::sum));
+        }
+        System.out.println("two sites: " + counts);
+        assertThat(counts)
+                .containsKeys("switches", "take-overs", "ways given", "lost commands", "reads on the following site");
+    }
+
+    @Test
+    void shouldFindALeaderThatServesWhileItGivesTheGroupAway() {
+        assertThat(LongStream.range(0, 40).map(i -> 3 * i).anyMatch(seed -> {
+                    SiteWorld world = new SiteWorld(seed);
+                    world.ignoresGate = true;
+                    try {
+                        world.run();
+                        return false;
+                    } catch (AssertionError e) {
+                        return true;
+                    }
+                }))
+                .isTrue();
+    }
+}

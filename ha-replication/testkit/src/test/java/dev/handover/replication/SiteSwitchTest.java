@@ -1,0 +1,193 @@
+package dev.handover.replication;
+
+import static dev.handover.replication.TestCluster.await;
+import static dev.handover.replication.TestCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.handover.NodeId;
+import dev.handover.NotLeaderException;
+import dev.handover.Repetitions;
+import dev.handover.replication.SiteStatus.State;
+import dev.handover.replication.storage.StorageOptions;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A second site follows, and is switched to. */
+@Timeout(300)
+class SiteSwitchTest {
+    @TempDir
+    Path directory;
+
+    private volatile boolean writes = true;
+
+    @Test
+    @Tag(Repetitions.TAG)
+    void shouldSwitchUnderLoadWithoutLossAndWithoutUnknownOutcomes() throws Exception {
+        try (TwoSites sites = new TwoSites(directory, 3)) {
+            sites.startBoth();
+            sites.write("a2", "first");
+            assertThat(sites.read("b3")).containsExactly("first");
+            assertThatThrownBy(() -> sites.write("b1", "refused"))
+                    .cause()
+                    .isInstanceOf(NotLeaderException.class)
+                    .hasMessageContaining("Send it to the other site");
+
+            ConcurrentLinkedQueue<String> acknowledged = new ConcurrentLinkedQueue<>(List.of("first"));
+            List<CompletableFuture<Void>> writers = Stream.of("1", "2", "3")
+                    .map(number -> CompletableFuture.runAsync(
+                            () -> write(sites, number, acknowledged), task -> new Thread(task).start()))
+                    .toList();
+            try {
+                for (int i = 0; i < Repetitions.of(4, 100); i++) {
+                    int before = acknowledged.size();
+                    await("the writers go on", () -> acknowledged.size() > before + 10);
+                    sites.insist(i % 2 == 0 ? sites.home : sites.second, true, "switch");
+                }
+            } finally {
+                writes = false;
+            }
+            for (CompletableFuture<Void> writer : writers) {
+                writer.get(30, TimeUnit.SECONDS);
+            }
+
+            List<String> history = sites.read("a1");
+            assertThat(history.stream().sorted().toList())
+                    .isEqualTo(acknowledged.stream().sorted().toList());
+            assertThat(sites.read("b2")).isEqualTo(history);
+            sites.awaitState(sites.second, State.FOLLOWS);
+        }
+    }
+
+    /** Writes on the node with this number, and changes to the other site whenever it is refused. */
+    private void write(TwoSites sites, String number, ConcurrentLinkedQueue<String> acknowledged) {
+        boolean atHome = true;
+        for (int i = 0; writes; i++) {
+            try {
+                sites.write((atHome ? "a" : "b") + number, number + "-" + i);
+                acknowledged.add(number + "-" + i);
+                Thread.sleep(2);
+            } catch (ExecutionException e) {
+                assertThat(e.getCause()).isInstanceOf(NotLeaderException.class).hasMessageContaining("the other site");
+                atHome = !atHome;
+                LockSupport.parkNanos(2_000_000);
+            } catch (Exception e) {
+                throw new AssertionError(e);
+            }
+        }
+    }
+
+    @Test
+    void shouldWaitForTheOtherSiteBeforeAGroupBegins() throws Exception {
+        try (TwoSites sites = new TwoSites(directory, 1)) {
+            sites.start(sites.home);
+            assertThatThrownBy(() -> sites.running
+                            .get("a1")
+                            .log()
+                            .awaitInSync(Duration.ofSeconds(3))
+                            .get())
+                    .hasMessageContaining(
+                            "before the other site has said whether it has it: start one of the nodes [b1]");
+            sites.start(sites.second);
+            sites.write("a1", "first");
+            assertThat(sites.read("b1")).containsExactly("first");
+
+            await("home knows of the copy", () -> sites.status("a1").age() != null);
+            sites.cutLink();
+            sites.write("a1", "alone");
+            await("home knows", () -> sites.status("a1").detail().startsWith("the other site does not answer"));
+            assertThatThrownBy(() -> sites.ask("a1", "switch")).hasMessageContaining("the other site is not ready");
+            assertThatThrownBy(() -> sites.running
+                            .get("b1")
+                            .log()
+                            .read(Duration.ofMillis(500), () -> "")
+                            .get())
+                    .hasMessageContaining("cannot prove that its copy is at most");
+            assertThat(sites.status("b1").age()).isGreaterThan(Duration.ofMillis(500));
+        }
+    }
+
+    @Test
+    void shouldCopyASnapshotToANewNodeAndKeepTheLogForOneThatIsAway() throws Exception {
+        try (TwoSites sites = new TwoSites(directory, 1)) {
+            sites.settings = builder -> builder.snapshotMarginEntries(0)
+                    .snapshotMarginBytes(0)
+                    .storage(StorageOptions.defaults().withSegmentBytes(64 << 10));
+            sites.startBoth();
+            List<String> written = new ArrayList<>();
+            sites.cutLink();
+            fillAndCompact(sites, written);
+            sites.network.heal();
+            assertThat(sites.read("b1")).isEqualTo(written);
+            assertThat(sites.running.get("b1").log().status().snapshots().index())
+                    .isZero();
+
+            fillAndCompact(sites, written);
+            await("the log is compacted", () -> firstIndex(sites) > 2);
+            assertThat(sites.ask("b1", "follow")).containsKey("detail");
+            sites.awaitState(sites.second, State.LEFT);
+            sites.crash(sites.second);
+            sites.start(sites.second);
+            assertThat(sites.read("b1")).isEqualTo(written);
+            assertThat(sites.running.get("b1").log().status().snapshots().index())
+                    .isPositive();
+
+            sites.insist(sites.home, true, "switch");
+            sites.write("b1", "last");
+            assertThat(sites.read("a1")).startsWith(written.get(0)).endsWith("last");
+            await("a1 names b1", () -> NodeId.of("b1").equals(sites.status("a1").otherLeader()));
+        }
+    }
+
+    private static long firstIndex(TwoSites sites) {
+        return sites.running
+                .get("a1")
+                .node()
+                .runtime()
+                .replica(TestCluster.GROUP)
+                .store()
+                .firstIndex();
+    }
+
+    private static void fillAndCompact(TwoSites sites, List<String> written) throws Exception {
+        ReplicatedLog log = sites.running.get("a1").log();
+        for (int snapshots = 0; snapshots < 3; snapshots++) {
+            for (int i = 0; i < 20; i++) {
+                written.add(written.size() + "x".repeat(10_000));
+                log.submit(bytes(written.get(written.size() - 1))).get(30, TimeUnit.SECONDS);
+            }
+            log.snapshot().get(30, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
+    void shouldRefuseSettingsThatMixTheSites() {
+        try (InMemoryNetwork network = new InMemoryNetwork()) {
+            assertThatThrownBy(() -> builder(network).otherSite("a1=memory:1").start())
+                    .hasMessageContaining("Name only the nodes of the other site");
+            assertThatThrownBy(() -> builder(network).secondSite(true).start())
+                    .hasMessageContaining("secondSite is set without otherSite");
+            assertThatThrownBy(() -> builder(network).otherSite("b1:7101"))
+                    .hasMessageContaining("otherSite 'b1:7101': 'b1:7101' is not node=host:port");
+        }
+    }
+
+    private HaNode.Builder builder(InMemoryNetwork network) {
+        return HaNode.builder(NodeId.of("a1"))
+                .voters("self")
+                .transport(network.transport())
+                .dataDirectory(directory);
+    }
+}

@@ -1,0 +1,165 @@
+package dev.handover.replication;
+
+import static dev.handover.replication.TestCluster.GROUP;
+import static dev.handover.replication.TestCluster.await;
+import static dev.handover.replication.TestCluster.bytes;
+
+import dev.handover.NodeId;
+import dev.handover.Role;
+import dev.handover.replication.SiteStatus.State;
+import dev.handover.replication.TestCluster.Running;
+import dev.handover.replication.TestCluster.SnapshotJournal;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Two sites in one JVM, on real disks. The nodes of each site are its voters. */
+final class TwoSites implements AutoCloseable {
+    final List<String> home;
+    final List<String> second;
+    final InMemoryNetwork network = new InMemoryNetwork();
+    final Map<String, Running> running = new ConcurrentHashMap<>();
+    Consumer<HaNode.Builder> settings = builder -> {};
+
+    private final Path directory;
+
+    TwoSites(Path directory, int nodesOfEach) {
+        this.directory = directory;
+        home = List.of("a1", "a2", "a3").subList(0, nodesOfEach);
+        second = List.of("b1", "b2", "b3").subList(0, nodesOfEach);
+    }
+
+    private static int port(String id) {
+        return 100 * id.charAt(0) + id.charAt(1);
+    }
+
+    private static String list(List<String> site) {
+        return site.stream().map(id -> id + "=memory:" + port(id)).collect(Collectors.joining(","));
+    }
+
+    Path directoryOf(String id) {
+        return directory.resolve(id).resolve(GROUP.value());
+    }
+
+    /** Starts the nodes, and then lets them join, as processes do that start at the same time. */
+    void start(List<String> ids) {
+        for (HaNode node : ids.stream().map(this::node).toList()) {
+            SnapshotJournal journal = new SnapshotJournal();
+            running.put(
+                    node.id().value(),
+                    new Running(node, node.join(GROUP, journal), journal, new CopyOnWriteArrayList<>()));
+        }
+    }
+
+    private HaNode node(String id) {
+        boolean isSecond = second.contains(id);
+        HaNode.Builder builder = HaNode.builder(NodeId.of(id))
+                .voters(list(isSecond ? second : home))
+                .otherSite(list(isSecond ? home : second))
+                .secondSite(isSecond)
+                .transport(network.transportAt(port(id)))
+                .commandTimeout(Duration.ofSeconds(15))
+                .sessionTimeout(Duration.ofMinutes(2))
+                .dataDirectory(directory.resolve(id));
+        settings.accept(builder);
+        return builder.start();
+    }
+
+    /** Starts both sites, and waits until all replicas have caught up. */
+    void startBoth() throws Exception {
+        start(second);
+        start(home);
+        awaitReady(home);
+        awaitReady(second);
+    }
+
+    void awaitReady(List<String> ids) throws Exception {
+        for (String id : ids) {
+            running.get(id).log().awaitInSync(Duration.ofSeconds(60)).get(70, TimeUnit.SECONDS);
+        }
+    }
+
+    void crash(List<String> ids) {
+        ids.forEach(id -> running.remove(id).node().crash());
+    }
+
+    void cutLink() {
+        home.forEach(a -> second.forEach(b -> network.cut(NodeId.of(a), NodeId.of(b))));
+    }
+
+    SiteStatus status(String id) {
+        return running.get(id).node().siteStatus(GROUP).orElseThrow();
+    }
+
+    void awaitState(List<String> ids, State state) throws InterruptedException {
+        for (String id : ids) {
+            await(id + " " + state, () -> status(id).state() == state);
+        }
+    }
+
+    String leader(List<String> site) throws InterruptedException {
+        String[] found = new String[1];
+        await("one of " + site + " leads", () -> site.stream()
+                .filter(id -> running.containsKey(id)
+                        && running.get(id).log().status().role() == Role.LEADER)
+                .peek(id -> found[0] = id)
+                .findAny()
+                .isPresent());
+        return found[0];
+    }
+
+    void write(String id, String command) throws Exception {
+        running.get(id).log().submit(bytes(command)).get(30, TimeUnit.SECONDS);
+    }
+
+    /** Returns the commands that a node has applied, after a linearizable read. */
+    List<String> read(String id) throws Exception {
+        Running node = running.get(id);
+        return node.log()
+                .read(Consistency.LINEARIZABLE, () -> List.copyOf(node.journal().commands))
+                .get(30, TimeUnit.SECONDS);
+    }
+
+    /** Makes a request as {@code ha-admin site} does. */
+    Map<String, Object> ask(String id, String request) throws Exception {
+        NodeRuntime node = running.get(id).node().runtime();
+        return SiteDesk.done(GROUP, node.replica(GROUP).site(), node.siteStart(), request)
+                .get(30, TimeUnit.SECONDS);
+    }
+
+    /** Repeats a request while it is refused, which changes nothing. */
+    Map<String, Object> insist(List<String> site, boolean onLeader, String request) throws Exception {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(40);
+        while (true) {
+            try {
+                return ask(onLeader ? leader(site) : site.get(0), request);
+            } catch (ExecutionException e) {
+                if (!(e.getCause() instanceof IllegalArgumentException) || System.nanoTime() - deadline > 0) {
+                    throw e;
+                }
+                Thread.sleep(50);
+            }
+        }
+    }
+
+    /** Takes the group over as soon as that is allowed, and returns what was shown. */
+    Map<String, Object> takeOver(List<String> site) throws Exception {
+        Map<String, Object> plan = insist(site, false, "plan");
+        insist(site, false, "take-over " + plan.get("lastIndex"));
+        awaitState(site, State.LEADS);
+        return plan;
+    }
+
+    @Override
+    public void close() {
+        crash(List.copyOf(running.keySet()));
+        network.close();
+    }
+}
