@@ -283,7 +283,7 @@ final class Hub {
         }
         if (!greeting.addressee().equals(self)) {
             return "this is node " + self + ", not " + greeting.addressee()
-                    + ": the address is an old or a wrong one, or the name is misspelt in the voters setting";
+                    + ": the address is an old or a wrong one, or the name is misspelt in the voters or otherSite setting";
         }
         if (speaker.equals(self)) {
             listener.duplicate(

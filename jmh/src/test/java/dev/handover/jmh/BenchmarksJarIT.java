@@ -68,6 +68,13 @@ class BenchmarksJarIT {
         assertThat(directory).isDirectoryNotContaining("glob:**/snapshots*");
     }
 
+    @Test
+    @Tag(Repetitions.LONG)
+    void shouldMeasureTwoSites(@TempDir Path directory) throws Exception {
+        assertThat(java(directory, "sites", "--rate", "500", "--seconds", "1", "--switches", "2", "--take-overs", "1"))
+                .contains("0 acknowledged commands lost", "0 lost more than was shown");
+    }
+
     private static String java(Path directory, String... arguments) throws IOException, InterruptedException {
         ProcessBuilder command = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -108,7 +108,7 @@ final class Rebuilds {
             members.logs.remove(removed); // replaced on purpose
         }
         List<Failover> rebuilt = new ArrayList<>();
-        for (ReplicaId replica : now.inSync()) {
+        for (ReplicaId replica : now.followsOtherSite() ? List.<ReplicaId>of() : now.inSync()) {
             UUID before = members.logs.put(replica.node(), replica.logId());
             Away away = members.away.remove(replica.node());
             Long back = away == null ? null : away.backNanos;

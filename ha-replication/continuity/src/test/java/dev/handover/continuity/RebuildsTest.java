@@ -62,6 +62,17 @@ class RebuildsTest {
     }
 
     @Test
+    void shouldNotTakeAnotherHistoryOfTheOtherSiteForARebuild() {
+        for (long turn = 1; turn <= 2; turn++) {
+            ReplicaId other = new ReplicaId(NodeId.OTHER_SITE, new UUID(0, turn));
+            Configuration following = new Configuration(
+                    LINEAGE, turn * Configuration.EPOCHS_PER_TURN, other, List.of(other), 1, 1, new UUID(0, turn), "");
+            assertThat(rebuilds.changed(new HaEvent.ConfigurationChanged(Instant.EPOCH, A, GROUP, following), turn))
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void shouldNotCountTheTimeSwitchedOffAfterAnOrderlyStop() {
         connected(0);
         inSync(1, 0);

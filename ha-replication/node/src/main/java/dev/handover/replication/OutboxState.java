@@ -3,6 +3,7 @@ package dev.handover.replication;
 import dev.handover.CommandRejectedException;
 import dev.handover.replication.Outbox.Backlog;
 import dev.handover.replication.Outbox.Message;
+import dev.handover.replication.site.Turns;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -95,7 +96,7 @@ final class OutboxState {
                     + " bytes does not fit into " + Outbox.MAX_BYTES + "; try again when some are delivered");
         }
         long before = added.isEmpty() ? lastId : added.get(added.size() - 1).id();
-        long id = Math.max(before + 1, epoch << 32); // grows even if a forced recovery loses messages
+        long id = Math.max(before + 1, Turns.firstToken(epoch));
         added.add(new Message(id, timestampMillis, Copies.of(payload)));
         addedBytes += size;
         if (alone) {

@@ -157,7 +157,10 @@ final class ReplicaSite implements SitePeers.End {
         Standing now = replica.standing();
         Configuration configuration = now.configuration();
         if (now.fault() == null) {
-            return status;
+            SiteStatus known = status;
+            SiteStart start = replica.node().siteStart();
+            String waitsFor = start == null || known.state() != State.UNKNOWN ? "" : start.waitsFor(replica.group());
+            return waitsFor.isEmpty() ? known : new SiteStatus(State.UNKNOWN, null, null, waitsFor);
         }
         boolean hasLeft = configuration != null
                 && configuration.followsOtherSite()

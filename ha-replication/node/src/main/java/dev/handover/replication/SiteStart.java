@@ -88,8 +88,10 @@ final class SiteStart {
         String waits = "the group does not begin ";
         if (other == null) {
             return waits + "before the other site has said whether it has it: start one of the nodes "
-                    + peers.setting().ids() + " with its configuration store, and check their addresses. If that site"
-                    + " is gone for long, start this one once without otherSite";
+                    + peers.setting().ids() + " with its configuration store, and check their addresses"
+                    + (peers.setting().second()
+                            ? ""
+                            : ". If that site never had the group, you can start this one once without otherSite");
         } else if (other.leads()) {
             return "";
         } else if (other.site().epoch() > 0) {
@@ -153,7 +155,8 @@ final class SiteStart {
                 : parting >= log.lastIndex()
                         ? "The other site had all its entries"
                         : "The entries " + (parting + 1) + " to " + log.lastIndex() + " exist only here, and may have"
-                                + " been acknowledged; 'ha-admin log dump --from " + (parting + 1) + "' shows them";
+                                + " been acknowledged; 'ha-admin log dump . --from " + (parting + 1)
+                                + " --payload' shows them, in the directory of why.txt";
         return "This site gave way to the other one. This log of lineage " + log.lineage() + " ends at entry "
                 + log.lastIndex() + ". " + only;
     }

@@ -100,6 +100,7 @@ class SiteSwitchTest {
                             .get())
                     .hasMessageContaining(
                             "before the other site has said whether it has it: start one of the nodes [b1]");
+            assertThat(sites.status("a1").detail()).contains("start one of the nodes [b1]");
             sites.start(sites.second);
             sites.write("a1", "first");
             assertThat(sites.read("b1")).containsExactly("first");

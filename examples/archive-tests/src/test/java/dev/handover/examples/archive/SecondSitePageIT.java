@@ -51,7 +51,7 @@ class SecondSitePageIT {
 
         assertThat(Files.readString(output))
                 .containsSubsequence(
-                        "kv on b1: follows, the copy is at most ",
+                        "kv on b1: this site follows, the copy is at most ",
                         "kv: this site leads, and has kept the entries up to ",
                         "kv: node a1 of the other site serves; no command was lost",
                         "3.20\n2.90\n");

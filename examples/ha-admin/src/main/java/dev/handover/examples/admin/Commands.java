@@ -321,6 +321,7 @@ final class Commands {
                             List.of(
                                     GROUP,
                                     required("--to", DIRECTORY, "data directory of the node"),
+                                    SITE_LOST,
                                     of(
                                             "--at",
                                             "TIME|INDEX",
@@ -349,7 +350,7 @@ final class Commands {
                             + " group's name. It refuses while a node of the group runs. A data directory that is left cannot be"
                             + " used any more.",
                     all(
-                            List.of(word("GROUP", "name of the group"), DIAL, SITE_LOST, SITE_LOST, CONFIRMATION),
+                            List.of(word("GROUP", "name of the group"), DIAL, SITE_LOST, CONFIRMATION),
                             CLUSTER)),
             new Command(
                     "store copy",

@@ -110,7 +110,8 @@ final class SiteCommands {
             String age = fields.getOrDefault("ageMillis", "");
             String leader = fields.getOrDefault("otherLeader", "");
             isWell &= !age.isEmpty() && (state.equals("leads") || state.equals("follows") && !leader.isEmpty());
-            lines.add(Answer.inWords(replica.group() + " on " + node + ": " + state
+            lines.add(Answer.inWords(replica.group() + " on " + node + ": "
+                            + (state.equals("leads") || state.equals("follows") ? "this site " : "") + state
                             + (age.isEmpty() ? "" : ", the copy is at most " + age + " ms old") + "; "
                             + fields.get("detail"))
                     .with("group", replica.group())

@@ -376,7 +376,9 @@ final class StatusCommand {
                 + (problem != null
                         ? problem
                         : status.field("role") + " in epoch " + status.field("epoch")
-                                + (status.is("inSync") ? ", in sync" : ", not in sync")
+                                + (status.field("site").equals("follows")
+                                        ? ", copies the other site (see 'ha-admin site status')"
+                                        : status.is("inSync") ? ", in sync" : ", not in sync")
                                 + ", last " + status.field("lastIndex")
                                 + ", committed " + status.field("commitIndex")
                                 + ", applied " + status.field("appliedIndex")

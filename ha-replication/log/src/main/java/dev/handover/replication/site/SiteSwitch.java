@@ -51,7 +51,10 @@ final class SiteSwitch {
         turn = state.turn();
         begunNanos = state.now();
         List<Report.Copy> ready = ready(state);
-        if (ready.isEmpty() || ready.size() < needed(ready)) {
+        if (turn >= Turns.MAX_SWITCHES) {
+            throw new IllegalArgumentException("the group has changed its site " + turn + " times, and fencing tokens"
+                    + " have room for few more, which are kept for take-overs; move its data to a new group");
+        } else if (ready.isEmpty() || ready.size() < needed(ready)) {
             throw new IllegalArgumentException("the other site is not ready: " + ready.size() + " of its replicas"
                     + " follow this site, reach their configuration store, and are less than two seconds behind; it"
                     + " needs " + needed(ready) + ". Look at 'ha-admin site status' there");

@@ -22,6 +22,11 @@ public final class Turns {
     /** Beginning of the reason with which a site leads after a take-over. */
     public static final String TAKEN_OVER = "site lost";
 
+    /** No switch begins in this turn or later. The turns up to {@link #LAST} are left for take-overs. */
+    static final long MAX_SWITCHES = 4000;
+
+    private static final long LAST = 4096;
+    private static final long LAST_NUMBER = (1 << 21) - 1;
     private static final long TURN = Configuration.EPOCHS_PER_TURN;
     private static final long FIRST_LEADING = 1_000_000;
     private static final Pattern GIVEN =
@@ -36,6 +41,20 @@ public final class Turns {
     /** Returns the turn of an epoch. */
     public static long of(long epoch) {
         return epoch / TURN;
+    }
+
+    /**
+     * Returns the least token or message id of an epoch. It rises with the epoch, so that these numbers grow even if a
+     * take-over or a forced recovery has lost the newest ones. Later turns are packed more densely than the first,
+     * because {@code epoch << 32} would overflow in the third.
+     */
+    public static long firstToken(long epoch) {
+        long turn = of(epoch);
+        if (turn == 0) {
+            return epoch << 32;
+        }
+        long number = turn > LAST ? LAST_NUMBER : Math.min(epoch % TURN, LAST_NUMBER);
+        return (TURN << 32) + ((Math.min(turn, LAST) - 1) << 50) + (number << 29);
     }
 
     /** Returns whether a site has followed the other one in this epoch. */

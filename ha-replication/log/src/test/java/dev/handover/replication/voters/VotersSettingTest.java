@@ -35,8 +35,8 @@ class VotersSettingTest {
             a=h:1,b=h:2,a=h:3     | a is there twice
             host1:7101            | 'host1:7101' is not node=host:port
             a=host1               | 'a=host1' is not node=host:port
-            a=h:1;b=h:2;c=h:3     | separate the voters with commas
-            a=h:1 b=h:2 c=h:3     | separate the voters with commas
+            a=h:1;b=h:2;c=h:3     | separate the nodes with commas
+            a=h:1 b=h:2 c=h:3     | separate the nodes with commas
             a=http://h:1          | 'http://h' is no host name
             a=h:0                 | port '0'
             a=h:x                 | port 'x'

@@ -1,0 +1,63 @@
+package dev.handover.examples.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.handover.Await;
+import dev.handover.GroupId;
+import dev.handover.replication.HaNode;
+import dev.handover.replication.ReplicatedLog;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands against a site that follows. */
+@Timeout(120)
+class SiteCommandsTest {
+    private static final GroupId GROUP = GroupId.of("g");
+
+    @TempDir
+    Path directory;
+
+    private static Ran admin(String voters, String command, String... more) {
+        return Ran.command("", command, new String[] {"--voters", voters}, more);
+    }
+
+    @Test
+    void shouldBeginNoNewHistoryUnlessTheOtherSiteWasLost() throws Exception {
+        String[] sites = TestNodes.voters("a", "b").split(",", -1);
+        String second = sites[1];
+        try (HaNode a = TestNodes.voter("a", sites[0], directory.resolve("a"))
+                        .otherSite(second)
+                        .start();
+                HaNode b = TestNodes.voter("b", second, directory.resolve("b"))
+                        .otherSite(sites[0])
+                        .secondSite(true)
+                        .start()) {
+            ReplicatedLog copy = b.join(GROUP, command -> new byte[0]);
+            a.join(GROUP, command -> new byte[0]);
+            copy.awaitInSync(Duration.ofSeconds(60)).get(70, TimeUnit.SECONDS);
+
+            Await.until(Duration.ofSeconds(60), () -> "the copy has an age", () -> admin(second, "site status").code() == Admin.OK);
+            assertThat(admin(second, "status").out()).contains("copies the other site");
+            assertThat(admin(second, "site switch").err()).contains("run the switch on the site that leads");
+            assertThat(admin(second, "site take-over --dry-run").err()).contains("needs 5 s of silence");
+
+            String archive = "file:" + Files.createDirectory(directory.resolve("archive"));
+            for (String command : List.of(
+                    "group forget g --yes-i-lose-data=g",
+                    "archive restore --group g --store " + archive + " --to " + directory.resolve("new"))) {
+                Ran refused = admin(second, command);
+                assertThat(refused.code()).as(refused.err()).isEqualTo(Admin.REFUSED);
+                assertThat(refused.err()).contains("this site only follows group g");
+                assertThat(admin(second, command, "--other-site-was-lost").err())
+                        .as("gets as far as the next check")
+                        .containsAnyOf("node b runs", "holds nothing");
+            }
+        }
+    }
+}
