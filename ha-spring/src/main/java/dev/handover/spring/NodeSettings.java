@@ -28,7 +28,9 @@ final class NodeSettings {
         map.from(properties::readLeases).to(builder::readLeases);
         map.from(properties::maxFeatureLevel).to(builder::maxFeatureLevel);
         map.from(properties::transferWhenSlow).to(builder::transferWhenSlow);
-        map.from(properties::otherSite).whenHasText().to(builder::otherSite);
+        map.from(properties::otherSite)
+                .whenHasText()
+                .to(nodes -> PropertyNames.checked("handover.other-site", Map.of(), () -> builder.otherSite(nodes)));
         map.from(properties::secondSite).to(builder::secondSite);
         map.from(properties::recordFailovers).to(builder::recordFailovers);
         builder.continuityTargets(properties.continuity().targets());

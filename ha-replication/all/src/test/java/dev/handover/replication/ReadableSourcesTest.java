@@ -32,6 +32,7 @@ class ReadableSourcesTest {
     /** Methods that are tables, in which each case is read by itself, with what their cases are. */
     private static final Map<String, String> TABLES = Map.of(
             "MessageCodec.encode", "the fields of each message",
+            "MessageCodec.type", "the number of each message",
             "EventLog.accept", "the line in the log for each event",
             "CallsOnThis.visitInsn", "what each instruction does to the stack");
 

@@ -35,7 +35,7 @@ public record ActionReport(
         NO_EFFECT,
         /** It threw an exception or took longer than a minute, or its node ended. */
         FAILED,
-        /** A person stopped all automatic actions while it ran. */
+        /** A person stopped all automatic actions while it ran, or its node was closed. */
         STOPPED,
         /** An action of {@link Continuity#tell} has returned. */
         TOLD;

@@ -158,6 +158,16 @@ final class Actions implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             LOG.debug("[{}] runs no more actions, because it is closed", self);
+            recordLastEnd();
+        }
+    }
+
+    /** Spares the other nodes the wait for a run that is lost. */
+    private void recordLastEnd() {
+        try {
+            recordEnd();
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            LOG.info("[{}] leaves the end of its last action to another node: {}", self, e.toString());
         }
     }
 
@@ -165,7 +175,7 @@ final class Actions implements AutoCloseable {
     void look() throws IOException, InterruptedException {
         recordEnd();
         ActionLedger known = ledger.known().orElse(null);
-        List<Incident> incidents = sources.incidents.get().orElse(null);
+        List<Incident> incidents = sources.incidents.get().map(Burns::joined).orElse(null);
         if (known == null || incidents == null) {
             return;
         }
@@ -250,7 +260,12 @@ final class Actions implements AutoCloseable {
             LOG.info("[{}] runs the action {}", self, run.report().title());
             ActionCall call = new ActionCall(run, due.registered.action, due.trouble);
             lastCalls.put(due.registered, call);
-            unrecorded = call.await(sources.isStopped, sources.millis, sources.nanos);
+            try {
+                unrecorded = call.await(sources.isStopped, sources.millis, sources.nanos);
+            } catch (InterruptedException e) {
+                unrecorded = run.ended(Outcome.STOPPED, "its node was closed", sources.millis.getAsLong());
+                throw e;
+            }
             recordEnd();
         }
     }
@@ -262,7 +277,7 @@ final class Actions implements AutoCloseable {
         }
     }
 
-    /** Interrupts a running action. Another node, or the next process, records that it has not ended. */
+    /** Interrupts a running action, and waits up to a second until that is recorded. */
     @Override
     public void close() {
         Thread running;

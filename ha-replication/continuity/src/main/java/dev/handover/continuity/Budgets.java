@@ -9,6 +9,7 @@ import dev.handover.logging.Loggers;
 import dev.handover.timing.Timers;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -91,7 +92,9 @@ final class Budgets implements AutoCloseable {
 
     /** Returns a budget of calls, which is created unless it exists. */
     ErrorBudget calls(String name, double percent, @Nullable Guard guard) {
-        if (name.isBlank() || name.length() > MAX_NAME || name.equals(MINUTES)) {
+        if (Objects.requireNonNull(name, "the name of an error budget").isBlank()
+                || name.length() > MAX_NAME
+                || name.equals(MINUTES)) {
             throw new IllegalArgumentException("an error budget cannot be named '" + Notes.shortened(name)
                     + "'; use 1 to " + MAX_NAME + " characters, other than '" + MINUTES + "'");
         }

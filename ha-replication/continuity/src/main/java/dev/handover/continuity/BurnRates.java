@@ -72,11 +72,14 @@ final class BurnRates {
                         window.quick,
                         String.format(
                                 Locale.ROOT,
-                                "%d of %d were bad in the last %d h, %.1f times what the target allows",
+                                "%d of %d were bad in the last %d h, %.1f times what the target allows%s",
                                 sum.bad(),
                                 sum.all(),
                                 window.longMinutes / HOUR,
-                                rate));
+                                rate,
+                                sum.measured() < window.longMinutes
+                                        ? " (" + sum.measured() + " min were measured; the others count as good)"
+                                        : ""));
             }
         }
         return null;

@@ -49,7 +49,26 @@ final class CopyRisks {
                         .ifPresent(risks::add);
             }
         });
+        withoutZone(facts).ifPresent(risks::add);
         return risks;
+    }
+
+    /** A forgotten zone would hide the risks of the others. */
+    private static Optional<Risk> withoutZone(ClusterFacts facts) {
+        List<Profile> replicas =
+                facts.current().stream().filter(node -> node.groupCount() > 0).toList();
+        List<NodeId> without =
+                nodes(replicas.stream().filter(node -> node.zone().isEmpty()).toList());
+        if (without.isEmpty() || without.size() == replicas.size()) {
+            return Optional.empty();
+        }
+        String names = RiskWords.named("node", without);
+        return Optional.of(new Risk(
+                Risk.Kind.ONE_ZONE,
+                Risk.Severity.WARNING,
+                names,
+                "only the other nodes have a zone, so it is not known what the loss of a zone would do",
+                "set handover.zone on " + names + " (HaNode.Builder.zone)"));
     }
 
     private static List<NodeId> absent(ClusterFacts facts, GroupId group, Configuration configuration, NodeId copy) {

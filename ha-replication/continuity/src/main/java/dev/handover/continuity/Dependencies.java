@@ -51,23 +51,25 @@ public final class Dependencies {
             Comparator.comparing(Dependency::kind).thenComparing(Dependency::name);
 
     private final String instance;
+    private final OpenBreakers breakers;
     private final List<Supplier<List<Watched>>> added = new CopyOnWriteArrayList<>();
     private final List<Dependency> named = new CopyOnWriteArrayList<>();
     private final AtomicReference<List<String>> lost = new AtomicReference<>(List.of());
     private volatile Supplier<List<Dependency>> ofNode = List::of;
 
-    private Dependencies(String instance) {
+    private Dependencies(String instance, OpenBreakers breakers) {
         this.instance = instance;
+        this.breakers = breakers;
     }
 
     /** Returns those of a node, which its application adds to. */
-    static Dependencies of(NodeId self) {
-        return new Dependencies(self.value());
+    static Dependencies of(NodeId self, OpenBreakers breakers) {
+        return new Dependencies(self.value(), breakers);
     }
 
     /** Returns an empty map for an application without a node. The name is that of the instance in the diagram. */
     public static Dependencies withoutNode(String instance) {
-        return new Dependencies(checked("name", instance));
+        return new Dependencies(checked("name", instance), new OpenBreakers((guard, isOpen) -> {}));
     }
 
     /** Sets where the node's logs and its coordination store are found. */
@@ -186,11 +188,17 @@ public final class Dependencies {
         return added.stream().flatMap(some -> some.get().stream());
     }
 
+    /** Makes open circuit breakers part of the incidents. */
+    void lookAtBreakers() {
+        breakers.look(watched().flatMap(one -> one.guards().get().stream()).toList());
+    }
+
     /**
      * Returns why this instance should take no traffic: the critical guards, groups of endpoints and databases that are
      * down. Empty if there are none. Logs are left to the health checks, which ask the other nodes.
      */
     public Optional<String> outage() {
+        lookAtBreakers();
         List<Dependency> down = watched()
                 .filter(one -> one.kind() != Kind.ELECTION) // has no probe, and is never critical
                 .map(Watched::now)

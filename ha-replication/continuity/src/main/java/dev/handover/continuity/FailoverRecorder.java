@@ -85,8 +85,15 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         clocks = new NodeClocks(self, peers);
         ownProfile = new NodeProfiles(self);
         profiles = new Profiles(ownProfile);
-        dependencies = Dependencies.of(self);
+        dependencies = Dependencies.of(self, new OpenBreakers(this::breakerChanged));
         dependencies.publishIn(profiles);
+    }
+
+    private void breakerChanged(String guard, boolean isOpen) {
+        if (!closed) {
+            incidents.breaker(
+                    guard, isOpen, isOpen ? "the circuit breaker of guard '" + guard + "' refuses calls" : "");
+        }
     }
 
     /** Sets where the node's logs and its configuration store are found, for its {@link Dependencies}. */
@@ -147,7 +154,10 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
             drills = own;
             budgets.onHold(host::holdBack);
             Actions.Sources sources = new Actions.Sources(
-                    () -> incidents.notes().known().map(Notes::incidents),
+                    () -> {
+                        dependencies.lookAtBreakers(); // nobody else does without an operations page
+                        return incidents.notes().known().map(Notes::incidents);
+                    },
                     () -> own.knownStop().isPresent(),
                     System::currentTimeMillis,
                     System::nanoTime);

@@ -59,4 +59,7 @@ public interface ProfileHost extends Expiring {
 
     /** Returns the lags above zero of the node's state machines, and of the followers of the groups that it leads. */
     List<Lag> lags();
+
+    /** Returns why groups are not archived, or not whole, although the node has an archive. */
+    SortedMap<GroupId, String> archiveProblems();
 }

@@ -99,6 +99,7 @@ final class ProfileMaker {
         List<Risk> risks = new ArrayList<>(contributions.presentRisks());
         risks.addAll(ExpiryRisks.of(setup.node(), contributions.presentExpiries(), now));
         risks.addAll(lags.sample(now.toEpochMilli(), host.lags()));
+        ProofRisks.failingArchive(setup, host.archiveProblems()).ifPresent(risks::add);
         try {
             FileStore files = fileStore == null ? Files.getFileStore(setup.dataDirectory()) : fileStore;
             fileStore = files;

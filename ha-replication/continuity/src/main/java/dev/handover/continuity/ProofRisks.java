@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /** Finds the recoveries that are impossible or untested. Pure. */
 final class ProofRisks {
@@ -70,6 +71,19 @@ final class ProofRisks {
                 "set handover.archive.store="
                         + archiving.map(Profile::archive).orElse("s3://BUCKET/PREFIX or file:/DIRECTORY") + " on "
                         + names + " (HaNode.Builder.archive)"));
+    }
+
+    /** Returns the risk of a node that has an archive, but cannot fill it. */
+    static Optional<Risk> failingArchive(ProfileHost.Setup setup, SortedMap<GroupId, String> problems) {
+        return problems.values().stream()
+                .findFirst()
+                .map(problem -> new Risk(
+                        Risk.Kind.NO_ARCHIVE,
+                        Risk.Severity.WARNING,
+                        "archive " + setup.archive() + " of node " + setup.node(),
+                        "archiving fails for " + RiskWords.named("group", problems.keySet())
+                                + ", so the newest state cannot be restored",
+                        "mend the cause: " + problem));
     }
 
     private static Risk notRehearsed(Profile node, Proof proof) {

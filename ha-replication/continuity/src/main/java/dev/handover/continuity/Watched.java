@@ -19,33 +19,37 @@ import java.util.function.Supplier;
 /**
  * A dependency that the application has added.
  *
- * @param unlimited whether it has a guard without a time limit
+ * @param guards through which it is called
  */
 record Watched(
         Kind kind,
         String name,
         boolean critical,
-        boolean unlimited,
+        Supplier<List<Guard>> guards,
         Supplier<ServiceStatus> status,
         List<String> stops) {
 
     static Watched of(Guard guard, List<String> stops) {
         return new Watched(
-                Kind.GUARD, guard.name(), guard.isCritical(), isUnlimited(guard), guard::serviceStatus, stops);
+                Kind.GUARD, guard.name(), guard.isCritical(), () -> List.of(guard), guard::serviceStatus, stops);
     }
 
     static Watched of(EndpointGroup<?> group, List<String> stops) {
-        boolean unlimited = guards(group).stream().anyMatch(Watched::isUnlimited);
         return new Watched(
-                Kind.ENDPOINT_GROUP, group.name(), group.isCritical(), unlimited, group::serviceStatus, stops);
+                Kind.ENDPOINT_GROUP,
+                group.name(),
+                group.isCritical(),
+                () -> guardsOf(group),
+                group::serviceStatus,
+                stops);
     }
 
     static Watched of(JdbcFence fence, List<String> stops) {
-        return new Watched(Kind.DATABASE, fence.resource(), fence.isCritical(), false, fence::serviceStatus, stops);
+        return new Watched(Kind.DATABASE, fence.resource(), fence.isCritical(), List::of, fence::serviceStatus, stops);
     }
 
     static Watched of(String name, LeadershipSource election, List<String> stops) {
-        return new Watched(Kind.ELECTION, name, false, false, () -> status(election), stops);
+        return new Watched(Kind.ELECTION, name, false, List::of, () -> status(election), stops);
     }
 
     /** Returns the groups of a registry, and those of its guards that belong to no endpoint. */
@@ -54,7 +58,7 @@ record Watched(
         Set<Guard> ofEndpoints = new HashSet<>();
         for (EndpointGroup<?> group : EndpointGroup.allIn(registry)) {
             all.add(of(group, List.of()));
-            ofEndpoints.addAll(guards(group));
+            ofEndpoints.addAll(guardsOf(group));
         }
         registry.guards().stream()
                 .filter(guard -> !ofEndpoints.contains(guard))
@@ -62,14 +66,15 @@ record Watched(
         return all;
     }
 
-    private static List<Guard> guards(EndpointGroup<?> group) {
+    private static List<Guard> guardsOf(EndpointGroup<?> group) {
         return group.endpoints().stream()
                 .flatMap(endpoint -> group.guard(endpoint.name()).stream())
                 .toList();
     }
 
-    private static boolean isUnlimited(Guard guard) {
-        return guard.timeLimiter().isEmpty();
+    /** Returns whether it has a guard without a time limit. */
+    boolean unlimited() {
+        return guards.get().stream().anyMatch(guard -> guard.timeLimiter().isEmpty());
     }
 
     /** Does not call {@code isValid}, which may ask other nodes. */

@@ -102,7 +102,7 @@ class ErrorBudgetTest {
         }
         assertThat(budget)
                 .hasToString("error budget 'orders' (99.9 %) burns: 1000 of 20000 were bad in the last 1 h,"
-                        + " 16.7 times what the target allows");
+                        + " 16.7 times what the target allows (20 min were measured; the others count as good)");
         for (int i = 0; i < 3; i++) {
             assertThat(minute(1000, 0)).isEqualTo(State.BURNING);
         }

@@ -102,6 +102,16 @@ class RiskRulesTest {
     }
 
     @Test
+    void shouldFindAForgottenZone() {
+        three();
+        node("b", "host-b", "");
+        assertThat(risks()).containsExactly("warning one-zone");
+        node("a", "host-a", "");
+        node("c", "host-c", "");
+        assertThat(risks()).isEmpty();
+    }
+
+    @Test
     void shouldJudgeVotersByTheirNumberAndPlaces() {
         three();
         voters("a");

@@ -4,12 +4,14 @@ import dev.handover.Configuration;
 import dev.handover.Expiring;
 import dev.handover.GroupId;
 import dev.handover.archive.ArchiveSettings;
+import dev.handover.archive.ArchiveStatus;
 import dev.handover.continuity.ProfileHost;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.replication.protocol.FollowerStatus;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -113,6 +115,24 @@ final class ProfiledNode implements ProfileHost {
             }
         }
         return lags;
+    }
+
+    @Override
+    public SortedMap<GroupId, String> archiveProblems() {
+        SortedMap<GroupId, String> problems = new TreeMap<>();
+        for (Replica replica : node.replicas()) {
+            node.archiveStatus(replica.group())
+                    .filter(ProfiledNode::isFailing)
+                    .ifPresent(status -> problems.put(status.group(), status.problem()));
+        }
+        return problems;
+    }
+
+    /** A store that was away for less than a minute is no risk. */
+    private static boolean isFailing(ArchiveStatus status) {
+        Duration age = status.age();
+        return !status.problem().isEmpty()
+                && (status.archivedIndex() == 0 || status.damaged() > 0 || age == null || age.toMinutes() > 0);
     }
 
     @Override

@@ -76,7 +76,6 @@ public final class OpsModel implements AutoCloseable {
     private final Map<GroupId, History> histories = new TreeMap<>();
     private final Map<String, LeadershipSource> elections = new ConcurrentSkipListMap<>();
     private final List<Supplier<List<OpsItem>>> items = new CopyOnWriteArrayList<>();
-    private final List<OpsBreakers> breakers = new CopyOnWriteArrayList<>();
     private final List<OpsHandler> actions = new CopyOnWriteArrayList<>();
     private final Map<String, OpsService> services = new ConcurrentSkipListMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -201,13 +200,10 @@ public final class OpsModel implements AutoCloseable {
     public Registration guards(GuardRegistry registry) {
         Registration shown = items(OpsGuards.guards(registry));
         Registration needed = dependencies().add(registry);
-        OpsBreakers watched = new OpsBreakers(registry, node);
-        breakers.add(watched);
         return () -> {
             shown.close();
             needed.close();
-            breakers.remove(watched);
-            watched.end();
+            dependencies().outage(); // ends the troubles of their breakers
         };
     }
 
@@ -452,7 +448,6 @@ public final class OpsModel implements AutoCloseable {
                         .sample(now, status.commitIndex(), lag(status)));
             }
         }
-        breakers.forEach(OpsBreakers::look);
         reportOutage();
         version.incrementAndGet();
         tell();

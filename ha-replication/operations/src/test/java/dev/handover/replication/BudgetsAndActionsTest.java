@@ -44,6 +44,7 @@ class BudgetsAndActionsTest {
 
     private final TestCluster cluster = new TestCluster();
     private final AtomicLong millis = new AtomicLong(System.currentTimeMillis());
+    private final Guard database = Guard.named("db").build();
     private final List<String> done = new CopyOnWriteArrayList<>();
 
     @BeforeAll
@@ -77,7 +78,7 @@ class BudgetsAndActionsTest {
     private ErrorBudget install(Running node) throws Exception {
         Runnable recycle = () -> done.add("recycled on " + node.node().id());
         Consumer<String> pager = done::add;
-        return (ErrorBudget) install.invoke(null, node.node(), Guard.named("db").build(), recycle, pager);
+        return (ErrorBudget) install.invoke(null, node.node(), database, recycle, pager);
     }
 
     @Test
@@ -137,9 +138,9 @@ class BudgetsAndActionsTest {
         Running b = start("b", 0);
         install(b);
         Continuity ofB = Continuity.of(b.node());
-        ofB.breaker("db", true, "refuses calls");
+        database.circuitBreaker().orElseThrow().transitionToForcedOpenState();
         await("the pool is recycled", () -> done.contains("recycled on b"));
-        ofB.breaker("db", false, "");
+        database.circuitBreaker().orElseThrow().transitionToClosedState();
         await("it has helped", () -> ofB.actionReports().get(0).outcome() == Outcome.HELPED);
 
         // an action that is added now also runs for a trouble that is open

@@ -239,7 +239,7 @@ class RedundancyTest {
                 .matcher(ProjectFiles.page("monitoring.md"))
                 .results()
                 .map(row -> row.group(1))
-                .filter(name -> Stream.of("partitions.", "archive.", "voters", "shared.", "outbox.")
+                .filter(name -> Stream.of("partitions.", "archive.", "voters", "shared.", "outbox.", "budget.", "site.")
                         .noneMatch(other -> name.startsWith("handover." + other)))
                 .collect(Collectors.toCollection(TreeSet::new));
     }

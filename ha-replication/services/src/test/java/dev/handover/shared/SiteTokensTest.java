@@ -2,7 +2,6 @@ package dev.handover.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-
 import dev.handover.Configuration;
 import dev.handover.replication.Command;
 import java.util.UUID;

@@ -3,6 +3,7 @@ package dev.handover.continuity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.continuity.ActionReport.Outcome;
 import dev.handover.continuity.Trouble.Kind;
@@ -209,6 +210,36 @@ class ActionsTest {
             look(a);
         }
         assertThat(outcomes()).containsExactly(Outcome.HELPED, Outcome.HELPED, Outcome.NO_EFFECT, Outcome.NO_EFFECT);
+    }
+
+    @Test
+    void shouldNotTakeARestartDuringABurnForANewTrouble() throws Exception {
+        a.addWithoutThread(Kind.BUDGET, "shed", false, trouble -> ran.add("shed"));
+        for (int restart = 0; restart < 3; restart++) {
+            open(new Trouble(Kind.BUDGET, A, "checkout", 1, Instant.ofEpochMilli(millis.get()), null, null, ""));
+            look(a);
+            pass(Duration.ofSeconds(50));
+            endAll();
+            pass(Duration.ofSeconds(20));
+        }
+        look(a);
+        assertThat(outcomes()).containsExactly(Outcome.HELPED);
+
+        pass(Duration.ofMinutes(20));
+        open(new Trouble(Kind.BUDGET, A, "checkout", 1, Instant.ofEpochMilli(millis.get()), null, null, ""));
+        look(a);
+        assertThat(ran).hasSize(2);
+    }
+
+    @Test
+    void shouldRecordTheEndOfAnActionWhenItsNodeIsClosed() throws Exception {
+        open(breaker(A, "db"));
+        a.add(Kind.BREAKER, "hangs", false, this::hang);
+        begun.await();
+        a.close();
+        interrupted.await();
+        Await.until(
+                Duration.ofSeconds(30), () -> "it is recorded", () -> outcomes().equals(List.of(Outcome.STOPPED)));
     }
 
     @Test

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -154,7 +155,11 @@ final class Site implements AutoCloseable {
         }
         List<Replica> running = replicas;
         replicas = List.of();
-        running.parallelStream().forEach(replica -> replica.node.close());
+        CompletableFuture.allOf(running.stream()
+                        .map(replica ->
+                                CompletableFuture.runAsync(replica.node::close, task -> new Thread(task).start()))
+                        .toArray(CompletableFuture<?>[]::new))
+                .join();
     }
 
     @Override

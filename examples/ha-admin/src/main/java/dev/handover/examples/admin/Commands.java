@@ -349,9 +349,7 @@ final class Commands {
                             + " and waits for them. Removes the configuration and the boot records and says which. Asks for the"
                             + " group's name. It refuses while a node of the group runs. A data directory that is left cannot be"
                             + " used any more.",
-                    all(
-                            List.of(word("GROUP", "name of the group"), DIAL, SITE_LOST, CONFIRMATION),
-                            CLUSTER)),
+                    all(List.of(word("GROUP", "name of the group"), DIAL, SITE_LOST, CONFIRMATION), CLUSTER)),
             new Command(
                     "store copy",
                     "moves a stopped cluster from ZooKeeper to voters, or back",

@@ -50,7 +50,8 @@ final class PlanRecoveries {
         out.paragraph("Its process or its machine has ended, and its data directory is intact. Nothing is lost.");
         status("See which node is missing, and whether the others serve." + PROBLEMS);
         start("Start the missing node, and no other. It catches up by itself.");
-        status("Repeat this until the node is in sync.");
+        status(
+                "Repeat this until it prints `missing: []`: then the node is in sync. The exit code does not tell that.");
         out.paragraph("If the node will never come back, remove it from its groups instead:");
         out.block(
                 "sh",
@@ -77,7 +78,8 @@ final class PlanRecoveries {
         on(facts.instances(), node -> PlanShell.setAside(node, EVERYTHING));
         start("Start it under the same id. It copies everything from the leaders"
                 + (facts.hasVoters() ? ", and a voter gets its vote again." : "."));
-        status("Repeat this until the node is in sync.");
+        status(
+                "Repeat this until it prints `missing: []`: then the node is in sync. The exit code does not tell that.");
     }
 
     private void store() {
@@ -156,7 +158,7 @@ final class PlanRecoveries {
         finish();
         out.paragraph("Before you let clients in, ask the application for its newest data. What was confirmed after the"
                 + " `time` that the restore has printed is lost. The records of failovers and drills are lost, too. Then"
-                + " write a new plan.");
+                + " write a new plan with the command that wrote this one.");
     }
 
     private void noArchive() {
@@ -243,7 +245,8 @@ final class PlanRecoveries {
             on(replaced, PlanShell::endWitness);
         }
         start("Start all nodes, without waiting for one to be ready. Those without data copy it from the others.");
-        status("Repeat this until each group has a leader, all its nodes are in sync, and there are no problems.");
+        status("Repeat this until each group has a leader, `missing: []` and `problems: []`. It fails while the nodes"
+                + " start. If it still does after two minutes, the logs of the application have the reason.");
     }
 
     private String witnesses() {

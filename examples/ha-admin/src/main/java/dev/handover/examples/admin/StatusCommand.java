@@ -138,7 +138,7 @@ final class StatusCommand {
                                     + (name.isPlural() ? "them. Until they are back" : "it. Until it is back")
                                     + ", a group commits only while all"
                                     + " of its in-sync nodes run: the log of its leader, and the leader's operations"
-                                    + " page or /ready, say whether it does. Restart no node before",
+                                    + " page or /ready, say whether it does. Restart no node until the store answers",
                             e)
                     : e;
         }

@@ -200,6 +200,21 @@ class RisksTest {
     }
 
     @Test
+    void shouldFindAnArchiveThatArchivesNothing() throws Exception {
+        Path backup = directory.resolve("backup");
+        ArchiveSettings archive =
+                ArchiveSettings.of(ArchiveStores.open("file:" + backup)).withInterval(Duration.ofMillis(100));
+        nodes.start("a", () -> node("a")); // a new group would wait for its archive
+        nodes.start("a", () -> node("a").archive(archive));
+        assertThat(nodes.await("a", NO_ARCHIVE, "archiving fails for group orders")
+                        .remedy())
+                .contains("does not exist");
+
+        Files.createDirectories(backup);
+        nodes.awaitNone("a", NO_ARCHIVE);
+    }
+
+    @Test
     void shouldFindAFailureThatWasNeverSurvivedUntilItsDrillWasDone() throws Exception {
         nodes.start("a", () -> node("a"));
         assertThat(nodes.risks("a", NOT_SURVIVED))

@@ -42,7 +42,10 @@ class SiteCommandsTest {
             a.join(GROUP, command -> new byte[0]);
             copy.awaitInSync(Duration.ofSeconds(60)).get(70, TimeUnit.SECONDS);
 
-            Await.until(Duration.ofSeconds(60), () -> "the copy has an age", () -> admin(second, "site status").code() == Admin.OK);
+            Await.until(
+                    Duration.ofSeconds(60),
+                    () -> "the copy has an age",
+                    () -> admin(second, "site status").code() == Admin.OK);
             assertThat(admin(second, "status").out()).contains("copies the other site");
             assertThat(admin(second, "site switch").err()).contains("run the switch on the site that leads");
             assertThat(admin(second, "site take-over --dry-run").err()).contains("needs 5 s of silence");

@@ -113,8 +113,9 @@ final class Beginning {
             if (copy.silentMillis() < SILENCE_MILLIS) {
                 throw new IllegalArgumentException(
                         "a leader of the other site was heard, or a node of this site was started, "
-                        + copy.silentMillis() + " ms ago; a take-over needs 5 s of silence. If that site has just"
-                        + " failed, repeat this. If it runs, use 'ha-admin site switch' there, which loses nothing");
+                                + copy.silentMillis()
+                                + " ms ago; a take-over needs 5 s of silence. If that site has just"
+                                + " failed, repeat this. If it runs, use 'ha-admin site switch' there, which loses nothing");
             } else if (copy.ageMillis() >= 0 && copy.mayLead()) { // the best log contains this one
                 age = Math.min(age, copy.ageMillis());
             }
