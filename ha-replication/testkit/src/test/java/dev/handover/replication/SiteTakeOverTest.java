@@ -36,7 +36,7 @@ class SiteTakeOverTest {
             sites.startBoth();
             sites.write("a1", "copied");
             assertThat(sites.read("b1")).containsExactly("copied");
-            assertThatThrownBy(() -> sites.ask("b1", "plan")).hasMessageContaining("Use 'ha-admin site switch'");
+            assertThatThrownBy(() -> sites.ask("b1", "plan")).hasMessageContaining("use 'ha-admin site switch'");
             sites.cutLink();
             sites.write("a1", "lost");
             Instant lostAt = Instant.now().truncatedTo(ChronoUnit.MILLIS);
