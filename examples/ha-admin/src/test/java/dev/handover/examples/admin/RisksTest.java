@@ -146,7 +146,7 @@ class RisksTest {
                         .severity())
                 .isEqualTo(Risk.Severity.CRITICAL);
 
-        nodes.start("b", () -> node("b", "other", "north"));
+        nodes.start("b", () -> node("b").attribute("host", "other"));
         nodes.awaitSafe("a", ONE_COPY, ONE_HOST, ONE_ZONE);
     }
 
