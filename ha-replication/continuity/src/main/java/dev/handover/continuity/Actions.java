@@ -55,7 +55,7 @@ final class Actions implements AutoCloseable {
     /**
      * An action of this node.
      *
-     * @param tells whether it only notifies somebody, so that no effect on the trouble is expected
+     * @param tells whether it is only a notification, so that no effect on the trouble is expected
      */
     private record Registered(Trouble.Kind kind, String name, boolean tells, TroubleAction action, Instant since) {}
 

@@ -460,7 +460,7 @@ public final class Continuity {
     }
 
     /**
-     * Registers an action that only tells somebody, such as a pager. It runs as a {@linkplain #on(Trouble.Kind, String,
+     * Registers an action that only notifies, such as a pager. It runs as a {@linkplain #on(Trouble.Kind, String,
      * TroubleAction) remedy} does, but before remedies. It is not expected to end the trouble, so it is never blocked.
      *
      * @param who 1 to 100 characters, for the records and the recovery plan

@@ -155,7 +155,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
             budgets.onHold(host::holdBack);
             Actions.Sources sources = new Actions.Sources(
                     () -> {
-                        dependencies.lookAtBreakers(); // nobody else does without an operations page
+                        dependencies.lookAtBreakers(); // also needed without an operations page
                         return incidents.notes().known().map(Notes::incidents);
                     },
                     () -> own.knownStop().isPresent(),

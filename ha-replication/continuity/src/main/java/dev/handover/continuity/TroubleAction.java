@@ -1,7 +1,7 @@
 package dev.handover.continuity;
 
 /**
- * What an application does when something is wrong, such as recycling a pool or paging somebody. {@link Continuity#on}
+ * What an application does when something is wrong, such as recycling a pool or sending an alert. {@link Continuity#on}
  * and {@link Continuity#tell} register it.
  */
 @FunctionalInterface

@@ -101,7 +101,8 @@ class BudgetsAndActionsTest {
         assertThatThrownBy(() -> ofA.drill(DrillKind.HAND_OVER, GROUP).get(20, TimeUnit.SECONDS))
                 .hasMessageContaining("drills are held back by node b");
         Running c = start("c", 5);
-        await("somebody is told", () -> ofA.actionReports().stream().anyMatch(run -> run.outcome() == Outcome.TOLD));
+        await("the notification has run", () -> ofA.actionReports().stream()
+                .anyMatch(run -> run.outcome() == Outcome.TOLD));
         assertThat(done).singleElement().asString().startsWith(burns);
         assertShown(b);
         assertThat(a.events()).noneMatch(event -> event instanceof HaEvent.Transfer);

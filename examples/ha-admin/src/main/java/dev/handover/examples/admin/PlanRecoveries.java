@@ -154,7 +154,7 @@ final class PlanRecoveries {
         out.step("Give each node an empty data directory.");
         on(facts.nodes(), node -> PlanShell.setAside(node, EVERYTHING));
         startStore(true);
-        restore(" If nothing of a group was ever archived, go on without it: it begins empty.");
+        restore(" Skip a group that was never archived. It starts empty.");
         finish();
         out.paragraph("Before you let clients in, ask the application for its newest data. What was confirmed after the"
                 + " `time` that the restore has printed is lost. The records of failovers and drills are lost, too. Then"
