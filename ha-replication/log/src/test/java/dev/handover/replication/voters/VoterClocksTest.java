@@ -33,6 +33,10 @@ class VoterClocksTest {
             }
             VoterStore other = cluster.start("d");
             other.records().read("x").get(20, TimeUnit.SECONDS); // it knows the voters
+            Await.until(
+                    Duration.ofSeconds(20),
+                    () -> "all three vote",
+                    () -> other.voterStatus().orElseThrow().missing().isEmpty());
             assertThat(clock(other)).isCloseTo(System.currentTimeMillis(), within(10_000));
             cluster.stop("a");
             assertThat(clock(other)).isCloseTo(System.currentTimeMillis(), within(10_000));
