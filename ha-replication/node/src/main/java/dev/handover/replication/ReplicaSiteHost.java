@@ -20,7 +20,9 @@ import dev.handover.replication.storage.SnapshotInfo;
 import dev.handover.replication.storage.SnapshotSource;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +50,6 @@ final class ReplicaSiteHost implements SiteHost {
     }
 
     private static final Logger LOG = Loggers.of(ReplicaSiteHost.class);
-    private static final int MAX_BYTES = 4 << 20;
 
     private final Owner replica;
     private final SitePeers peers;
@@ -56,13 +57,14 @@ final class ReplicaSiteHost implements SiteHost {
     /** Used on the thread of {@link SitePeers#reader}. */
     private final Excerpts excerpts;
 
+    private final Map<NodeId, AnswerSize> sizes = new HashMap<>();
     private volatile List<String> skipped = List.of();
 
     ReplicaSiteHost(Owner replica, SitePeers peers, ConfigurationStore store, int maxMessageBytes) {
         this.replica = replica;
         this.peers = peers;
         this.store = store;
-        excerpts = new Excerpts(new OwnFiles(), Math.min(MAX_BYTES, maxMessageBytes / 2));
+        excerpts = new Excerpts(new OwnFiles(), Math.min(AnswerSize.MOST_BYTES, maxMessageBytes / 2));
     }
 
     private final class OwnFiles implements Excerpts.Files {
@@ -132,7 +134,9 @@ final class ReplicaSiteHost implements SiteHost {
     @Override
     public void send(NodeId to, SiteMessage message) {
         if (message instanceof SiteMessage.Entries || message instanceof SiteMessage.Chunk) {
-            onReader(() -> peers.send(to, replica.group(), message)); // encoding megabytes would delay commits
+            AnswerSize size = sizes.computeIfAbsent(to, node -> new AnswerSize());
+            onReader(
+                    () -> size.sent(peers.send(to, replica.group(), message), nanos())); // encoding would delay commits
         } else {
             peers.send(to, replica.group(), message);
         }
@@ -217,8 +221,9 @@ final class ReplicaSiteHost implements SiteHost {
 
     @Override
     public CompletableFuture<SiteMessage> excerpt(NodeId asker, SiteMessage question, Report report) {
-        return onLoop(() ->
-                CompletableFuture.supplyAsync(() -> excerpts.answer(asker, question, report, skipped), peers.reader()));
+        int maxBytes = sizes.computeIfAbsent(asker, node -> new AnswerSize()).next(nanos());
+        return onLoop(() -> CompletableFuture.supplyAsync(
+                () -> excerpts.answer(asker, question, report, skipped, maxBytes), peers.reader()));
     }
 
     /** Closes the snapshot that a node was copying. Any thread. */

@@ -101,9 +101,11 @@ final class SitePeers {
         }
     }
 
-    void send(NodeId to, GroupId group, SiteMessage message) {
-        Message encoded = new Message.Site(SiteCodec.encode(message));
+    /** Sends a message, and returns its size in bytes. */
+    int send(NodeId to, GroupId group, SiteMessage message) {
+        Message.Site encoded = new Message.Site(SiteCodec.encode(message));
         transport.send(to, new Envelope(group, new ReplicaId(self, NO_LOG), encoded)); // a lost one is asked for again
+        return encoded.content().length;
     }
 
     /** @param isMate whether the sender is a registered node of this site */

@@ -49,18 +49,24 @@ public final class Excerpts {
      * @param report of this replica, which knows everything that its site has committed
      */
     public SiteMessage answer(NodeId asker, SiteMessage question, Report report, List<String> skipped) {
+        return answer(asker, question, report, skipped, maxBytes);
+    }
+
+    /** Answers a question with about that many bytes at most, if that is below the limit of all answers. */
+    public SiteMessage answer(NodeId asker, SiteMessage question, Report report, List<String> skipped, int atMost) {
+        int bytes = Math.min(atMost, maxBytes);
         try {
             if (question instanceof PullChunk pull) {
-                return chunk(asker, pull);
+                return chunk(asker, pull, bytes);
             }
             release(asker);
-            return entries((Pull) question, report, skipped);
+            return entries((Pull) question, report, skipped, bytes);
         } catch (IOException | RuntimeException e) { // also if the log was compacted meanwhile
             return new Refusal(question.id(), false, "it cannot read its log: " + e);
         }
     }
 
-    private SiteMessage entries(Pull pull, Report report, List<String> skipped) throws IOException {
+    private SiteMessage entries(Pull pull, Report report, List<String> skipped, int bytes) throws IOException {
         long commitIndex = Objects.requireNonNull(report.copy()).commitIndex();
         if (pull.index() > commitIndex) {
             return new Refusal(pull.id(), true, "its log ends at entry " + commitIndex);
@@ -83,11 +89,11 @@ public final class Excerpts {
         if (known.epoch() != pull.epoch() || pull.timestamp() != 0 && known.timestamp() != pull.timestamp()) {
             return new Refusal(pull.id(), true, "it has another entry there, of epoch " + known.epoch());
         }
-        List<LogEntry> entries = pull.index() == commitIndex ? List.of() : files.read(pull.index() + 1, maxBytes);
+        List<LogEntry> entries = pull.index() == commitIndex ? List.of() : files.read(pull.index() + 1, bytes);
         return new SiteMessage.Entries(pull.id(), report, skipped, entries);
     }
 
-    private SiteMessage chunk(NodeId asker, PullChunk pull) throws IOException {
+    private SiteMessage chunk(NodeId asker, PullChunk pull, int bytes) throws IOException {
         SnapshotSource source = open.get(asker);
         if (source == null || !source.info().id().equals(pull.snapshot())) {
             release(asker);
@@ -98,7 +104,7 @@ public final class Excerpts {
             open.put(asker, source);
         }
         ByteBuffer data =
-                ByteBuffer.allocate((int) Math.min(maxBytes, source.info().bytes() - pull.offset()));
+                ByteBuffer.allocate((int) Math.min(bytes, source.info().bytes() - pull.offset()));
         while (data.hasRemaining()) {
             if (source.read(pull.offset() + data.position(), data) <= 0) {
                 throw new IOException(
