@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * event loop, except where noted.
  */
 final class Reads implements ReadRequest.Owner {
+    /** The round trip to the other site may be longer than the failure time-out. Its link repeats lost requests. */
+    private static final long OTHER_SITE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private record Asked(long atNanos, List<ReadRequest<?>> reads) {}
 
     private final ReplicaContext replica;
@@ -238,9 +242,11 @@ final class Reads implements ReadRequest.Owner {
             leaseClock.sample();
         }
         // A request that was lost is repeated, and an answer to the earlier one is ignored.
+        long patienceNanos = Math.max(
+                options.failureTimeout().toNanos(), replica.standing().followsOtherSite() ? OTHER_SITE_NANOS : 0);
         while (!asked.isEmpty()) {
             Map.Entry<Long, Asked> oldest = asked.firstEntry();
-            if (nowNanos - oldest.getValue().atNanos < options.failureTimeout().toNanos()) {
+            if (nowNanos - oldest.getValue().atNanos < patienceNanos) {
                 break;
             }
             asked.remove(oldest.getKey());
