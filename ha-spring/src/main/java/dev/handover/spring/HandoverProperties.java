@@ -177,6 +177,7 @@ record HandoverProperties(
         if (VoterSetting.of(voters) != null) {
             checkNoZooKeeper(zookeeper, election);
         }
+        ElectionSetting.checkOneSite(election.path, otherSite);
         PropertyValues.checkPositive("handover.command-timeout", commandTimeout, "5s");
         PropertyValues.checkPositive("handover.failure-timeout", failureTimeout, "500ms");
         PropertyValues.checkPositive("handover.hand-over-timeout", handOverTimeout, "10s");
@@ -218,13 +219,7 @@ record HandoverProperties(
                     "Remove one of the two, on all instances the same. Instances that have data of groups keep the"
                             + " place that they have.");
         }
-        if (election.path != null && !election.path.isBlank()) {
-            throw new InvalidPropertyException(
-                    "handover.election.path",
-                    "'" + election.path + "' is an election in ZooKeeper, and handover.voters is set instead of a"
-                            + " ZooKeeper",
-                    "Leave it out: with handover.voters, @LeaderOnly(\"billing\") holds an election of that name.");
-        }
+        ElectionSetting.refuseBesideVoters(election.path);
     }
 
     /** Returns the nodes that keep the configuration of the groups; null if another service does. */

@@ -115,6 +115,19 @@ class PropertiesCheckTest {
                 .hasMessageContaining("Write HANDOVER_COMMANDTIMEOUT"));
     }
 
+    @Test
+    void shouldRefuseAnElectionThatEachSiteWouldHoldForItself() {
+        runner().withPropertyValues(
+                        "handover.zookeeper.connect-string=127.0.0.1:1",
+                        "handover.other-site=b1=127.0.0.1:2",
+                        "handover.election.path=/jobs/billing")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .isInstanceOf(InvalidPropertyException.class)
+                        .hasMessageContaining("jobs would run on both")
+                        .hasMessageContaining("@LeaderOnly(\"orders\")"));
+    }
+
     /** The configuration of the groups has one place. */
     @ParameterizedTest
     @CsvSource(
