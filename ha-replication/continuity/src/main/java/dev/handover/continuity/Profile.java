@@ -54,6 +54,9 @@ public record Profile(
     /** Largest number of groups that a profile names. */
     public static final int MAX_GROUPS = 256;
 
+    /** Name of the {@linkplain #part part} with the nodes of the other site, as {@code id=host:port,...}. */
+    public static final String OTHER_SITE = "handover.other-site";
+
     /** Copies the collections. */
     public Profile {
         groups = List.copyOf(groups);

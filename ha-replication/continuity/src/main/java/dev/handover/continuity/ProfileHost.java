@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** What the profile and the risks need from a node. Internal, for {@code HaNode}. Any thread may call it. */
 public interface ProfileHost extends Expiring {
@@ -62,4 +63,14 @@ public interface ProfileHost extends Expiring {
 
     /** Returns why groups are not archived, or not whole, although the node has an archive. */
     SortedMap<GroupId, String> archiveProblems();
+
+    /** Returns the nodes of the other site, as the setting {@code otherSite} has them; empty if there is none. */
+    default String otherSite() {
+        return "";
+    }
+
+    /** Returns the groups whose copy on the following site is not current, each with the reason and the remedy. */
+    default SortedMap<GroupId, String> siteProblems() {
+        return new TreeMap<>();
+    }
 }

@@ -31,6 +31,7 @@ final class ProfileMaker {
     private final DiskTrend disk;
     private final HeapTrend heap;
     private final LagTrends lags;
+    private final SiteRisks sites;
     private @Nullable Machine machine;
     private @Nullable FileStore fileStore;
     private List<Risk> before = List.of();
@@ -46,6 +47,7 @@ final class ProfileMaker {
                 ProcessHandle.current().pid(),
                 Runtime.getRuntime().maxMemory());
         lags = new LagTrends(setup.adminOptions());
+        sites = new SiteRisks(setup);
     }
 
     /** Continues from the profile that an earlier process of this node has stored. */
@@ -64,6 +66,7 @@ final class ProfileMaker {
         before = risks(now);
         SortedMap<String, String> parts = contributions.presentParts();
         parts.put(DISK, disk.stored());
+        parts.put(Profile.OTHER_SITE, host.otherSite());
         parts.values().removeIf(String::isEmpty);
         SortedMap<GroupId, String> groups = host.groups();
         return new Profile(
@@ -100,6 +103,7 @@ final class ProfileMaker {
         risks.addAll(ExpiryRisks.of(setup.node(), contributions.presentExpiries(), now));
         risks.addAll(lags.sample(now.toEpochMilli(), host.lags()));
         ProofRisks.failingArchive(setup, host.archiveProblems()).ifPresent(risks::add);
+        sites.sample(now.toEpochMilli(), host.siteProblems()).ifPresent(risks::add);
         try {
             FileStore files = fileStore == null ? Files.getFileStore(setup.dataDirectory()) : fileStore;
             fileStore = files;

@@ -69,6 +69,8 @@ public record Risk(
         LAG_GROWS("lag grows"),
         /** All copies of a write can be in one zone. */
         ONE_ZONE("replicas in one zone"),
+        /** The copy on a second site is old, or nothing is copied. */
+        SITE_BEHIND("second site is behind"),
         /** Nodes archive nothing. */
         NO_ARCHIVE("no archive"),
         /** The clocks of nodes differ. */

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the profile and the risks access to the state of a node. Any thread. */
@@ -28,18 +29,21 @@ final class ProfiledNode implements ProfileHost {
     /** Describes a node whose transport has started. */
     ProfiledNode(NodeRuntime node, Path directory, long reserveBytes) {
         this.node = node;
-        InetSocketAddress address = node.address();
-        String host = address.getHostString();
         ArchiveSettings archive = node.options().archive();
         setup = new Setup(
                 node.self(),
                 node.options().attributes(),
-                (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort(),
+                text(node.address()),
                 directory.toAbsolutePath(),
                 reserveBytes,
                 archive == null ? "" : archive.store().location(),
                 archive != null && archive.keys().encrypts(),
                 adminOptions(node));
+    }
+
+    private static String text(InetSocketAddress address) {
+        String host = address.getHostString();
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
     }
 
     private static String adminOptions(NodeRuntime node) {
@@ -133,6 +137,29 @@ final class ProfiledNode implements ProfileHost {
         Duration age = status.age();
         return !status.problem().isEmpty()
                 && (status.archivedIndex() == 0 || status.damaged() > 0 || age == null || age.toMinutes() > 0);
+    }
+
+    @Override
+    public String otherSite() {
+        OtherSite other = node.options().otherSite();
+        return other == null
+                ? ""
+                : other.nodes().entrySet().stream()
+                        .map(each -> each.getKey() + "=" + text(each.getValue()))
+                        .collect(Collectors.joining(","));
+    }
+
+    @Override
+    public SortedMap<GroupId, String> siteProblems() {
+        SortedMap<GroupId, String> problems = new TreeMap<>();
+        for (Replica replica : node.replicas()) {
+            ReplicaSite site = replica.site();
+            String problem = site == null ? "" : SiteStatuses.problem(site.status());
+            if (!problem.isEmpty()) {
+                problems.put(replica.group(), problem);
+            }
+        }
+        return problems;
     }
 
     @Override

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Puts the reports of a replica and of the other site into a {@link SiteStatus}. */
 final class SiteStatuses {
+    private static final Duration CURRENT = Duration.ofSeconds(10);
+
     private SiteStatuses() {}
 
     static SiteStatus of(Report own, Map<NodeId, Report> others, String blocked) {
@@ -45,6 +47,19 @@ final class SiteStatuses {
                         age,
                         null,
                         "hears no leader of the other site. If that site is lost, run 'ha-admin site take-over'");
+    }
+
+    /** Returns why the copy on the following site is not current, with the remedy; empty if it is. */
+    static String problem(SiteStatus status) {
+        Duration age = status.age();
+        boolean copies =
+                status.state() == State.LEADS || status.state() == State.FOLLOWS && status.otherLeader() != null;
+        if (!copies || age == null) {
+            return status.detail();
+        }
+        return age.compareTo(CURRENT) <= 0
+                ? ""
+                : "the copy falls behind; give the link more bandwidth, or the following site faster disks";
     }
 
     private static SiteStatus leading(Report own, Map<NodeId, Report> others, @Nullable NodeId leader) {

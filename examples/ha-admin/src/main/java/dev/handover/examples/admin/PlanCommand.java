@@ -14,6 +14,7 @@ import dev.handover.replication.voters.Voters;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -46,7 +47,7 @@ final class PlanCommand {
         }
         Nodes.announced(store).forEach(member -> command.members.put(member.node(), member));
         continuity.profiles().all().forEach(profile -> command.profiles.put(profile.node(), profile));
-        PlanFacts facts = new PlanFacts(command.nodes(), command.groups);
+        PlanFacts facts = new PlanFacts(command.nodes(), command.groups, command.otherSite());
         PlanShell shell = new PlanShell(arguments);
         Markdown out = new Markdown();
         PlanOverview overview = new PlanOverview(out, facts, shell);
@@ -59,11 +60,19 @@ final class PlanCommand {
         return ExitCode.DONE;
     }
 
+    private String otherSite() {
+        return profiles.values().stream()
+                .sorted(Comparator.comparing(profile -> !profile.running()))
+                .flatMap(profile -> profile.part(Profile.OTHER_SITE).stream())
+                .findFirst()
+                .orElse("");
+    }
+
     private List<Node> nodes() {
         SortedSet<NodeId> ids = new TreeSet<>(voters.keySet());
         ids.addAll(members.keySet());
         ids.addAll(profiles.keySet());
-        groups.values().forEach(group -> group.inSync().forEach(replica -> ids.add(replica.node())));
+        groups.values().forEach(group -> ids.addAll(PlanFacts.inSync(group)));
         return ids.stream()
                 .map(id -> node(id, members.get(id), profiles.get(id)))
                 .filter(node -> node.votes() || !node.groups().isEmpty() || (node.runs() && node.described()))

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Where everything of a cluster is.
  *
  * @param nodes sorted by id
+ * @param otherSite the setting that names the nodes of the other site; empty if there is none
  */
-record PlanFacts(List<Node> nodes, SortedMap<GroupId, Configuration> groups) {
+record PlanFacts(List<Node> nodes, SortedMap<GroupId, Configuration> groups, String otherSite) {
 
     /**
      * A node. What it has not published is empty.
@@ -56,8 +57,15 @@ record PlanFacts(List<Node> nodes, SortedMap<GroupId, Configuration> groups) {
         }
     }
 
+    /** Returns the in-sync nodes. A group that follows the other site has none here. */
     static List<NodeId> inSync(Configuration group) {
-        return group.inSync().stream().map(ReplicaId::node).sorted().toList();
+        return group.followsOtherSite()
+                ? List.of()
+                : group.inSync().stream().map(ReplicaId::node).sorted().toList();
+    }
+
+    boolean hasOtherSite() {
+        return !otherSite.isEmpty();
     }
 
     List<Node> voters() {

@@ -56,20 +56,28 @@ final class PlanOverview {
         String archived = facts.archives().isEmpty()
                 ? "**all data is lost: no archive is known**"
                 : "what was not archived yet, usually a second or two";
-        out.table(
-                List.of("what has happened", "effect", "data that is lost"),
+        List<List<String>> rows = new ArrayList<>(List.of(
+                List.of(link(PlanRecoveries.NODE), "see " + link("What the loss of a node or host does"), "none"),
+                List.of(link(PlanRecoveries.DISK), "the same", "none, if another copy is in sync"),
                 List.of(
-                        List.of(
-                                link(PlanRecoveries.NODE),
-                                "see " + link("What the loss of a node or host does"),
-                                "none"),
-                        List.of(link(PlanRecoveries.DISK), "the same", "none, if another copy is in sync"),
-                        List.of(
-                                link(PlanRecoveries.store(facts)),
-                                "no failover and no start of a node; groups go on until a node of theirs fails",
-                                "none, if the leader's copy is left"),
-                        List.of(link(PlanRecoveries.COPIES), "the group stops", "what the best other copy lacks"),
-                        List.of(link(PlanRecoveries.CLUSTER), "everything stops", archived)));
+                        link(PlanRecoveries.store(facts)),
+                        "no failover and no start of a node; groups go on until a node of theirs fails",
+                        "none, if the leader's copy is left"),
+                List.of(link(PlanRecoveries.COPIES), "the group stops", "what the best other copy lacks"),
+                List.of(link(PlanRecoveries.CLUSTER), "everything stops", archived)));
+        if (facts.hasOtherSite()) {
+            rows.add(List.of(
+                    link(PlanRecoveries.OTHER_SITE),
+                    "the groups that it leads stop until this site takes over",
+                    "what was not copied yet, usually less than a second"));
+        }
+        out.table(List.of("what has happened", "effect", "data that is lost"), rows);
+        if (facts.hasOtherSite()) {
+            out.paragraph(
+                    "**This is the plan of one of two sites**, and the table counts only its own copies. The other"
+                            + " site, " + code(facts.otherSite())
+                            + ", has a copy of each group and needs a plan of its own.");
+        }
     }
 
     private static String link(String heading) {
@@ -140,6 +148,9 @@ final class PlanOverview {
                 .filter(node -> node.groups().contains(group) && !inSync.contains(node.id()))
                 .map(Node::id)
                 .toList();
+        if (stored.followsOtherSite()) {
+            return List.of("the other site, which leads", others.isEmpty() ? NOTHING : codes(others), NOTHING);
+        }
         return List.of(codes(inSync), others.isEmpty() ? NOTHING : codes(others), String.valueOf(stored.minInSync()));
     }
 
@@ -176,13 +187,20 @@ final class PlanOverview {
         boolean decides = !facts.hasVoters() || 2 * voting > facts.voters().size();
         Map<String, List<GroupId>> effects = new TreeMap<>();
         facts.groups().forEach((group, stored) -> effects.computeIfAbsent(
-                        effect(stored, left, decides), any -> new ArrayList<>())
+                        stored.followsOtherSite() ? effectOnCopy(group, left, decides) : effect(stored, left, decides),
+                        any -> new ArrayList<>())
                 .add(group));
         return (decides ? "" : "Most voters are missing. ")
                 + effects.entrySet().stream()
                         .map(each -> (effects.size() == 1 ? "Each group" : codes(each.getValue()) + ":") + " "
                                 + each.getKey())
                         .collect(Collectors.joining(". "));
+    }
+
+    private String effectOnCopy(GroupId group, List<NodeId> left, boolean decides) {
+        boolean isCopied = facts.nodes().stream()
+                .anyMatch(node -> left.contains(node.id()) && node.groups().contains(group));
+        return "goes on at the other site" + (isCopied && decides ? "" : ", but **this site cannot take it over**");
     }
 
     private static String effect(Configuration stored, List<NodeId> left, boolean decides) {

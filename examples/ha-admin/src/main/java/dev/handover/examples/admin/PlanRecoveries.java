@@ -4,6 +4,7 @@ import static dev.handover.examples.admin.Markdown.code;
 import static dev.handover.examples.admin.Markdown.codes;
 import static dev.handover.examples.admin.PlanShell.forEach;
 
+import dev.handover.Configuration;
 import dev.handover.examples.admin.PlanFacts.Archive;
 import dev.handover.examples.admin.PlanFacts.Node;
 import java.util.List;
@@ -17,6 +18,7 @@ final class PlanRecoveries {
     static final String DISK = "The disk of a node is lost";
     static final String COPIES = "All in-sync copies of a group are lost";
     static final String CLUSTER = "The whole cluster is lost";
+    static final String OTHER_SITE = "The other site is lost";
 
     private static final String EVERYTHING = "! -name '_old-*' ! -name lost+found";
     private static final String PROBLEMS = " The exit code is 4 if it finds problems.";
@@ -43,6 +45,41 @@ final class PlanRecoveries {
         store();
         copies();
         cluster();
+        if (facts.hasOtherSite()) {
+            otherSite();
+        }
+    }
+
+    private void otherSite() {
+        out.heading(2, OTHER_SITE);
+        out.paragraph(
+                "The groups that this site leads go on. The others need a take-over, which loses the last commands."
+                        + " **If the other site still serves its clients, and only the link is down, do not take over.**");
+        out.step("Start the nodes of this site that do not run, and look at their copies." + PROBLEMS);
+        out.block("sh", shell.admin("site status"));
+        out.step(
+                "See the most that can be lost. This is refused until the other site has been silent for five seconds.");
+        out.block("sh", shell.admin("site take-over --dry-run"));
+        out.step("Take over. Then send the clients here, unless a load balancer asks `/leader`.");
+        out.block("sh", shell.admin("site take-over --confirm take-over"));
+        out.paragraph(
+                "When the other site is back, restart its nodes. They set their logs aside in `left-1`, and follow."
+                        + " When `site status` has the exit code 0 again, this gives the groups back without loss:");
+        out.block("sh", shell.admin("site switch"));
+    }
+
+    /** The other site's copy is usually newer than anything that these steps can use. */
+    private void preferOtherSite() {
+        if (facts.hasOtherSite()) {
+            out.paragraph(
+                    "**While the other site runs, use its copy instead of the steps below.** Stop all nodes of this"
+                            + " site. If it led a group, follow *" + OTHER_SITE
+                            + "* in the plan of the other site. Then start"
+                            + " this site with empty data directories"
+                            + (facts.hasVoters() ? "" : " and an empty ZooKeeper")
+                            + ": it copies everything. If both sites are lost, add `" + SiteCommands.OTHER_SITE_WAS_LOST
+                            + "` to a command that asks for it.");
+        }
     }
 
     private void node() {
@@ -50,8 +87,7 @@ final class PlanRecoveries {
         out.paragraph("Its process or its machine has ended, and its data directory is intact. Nothing is lost.");
         status("See which node is missing, and whether the others serve." + PROBLEMS);
         start("Start the missing node, and no other. It catches up by itself.");
-        status(
-                "Repeat this until it prints `missing: []`: then the node is in sync. The exit code does not tell that.");
+        awaitInSync();
         out.paragraph("If the node will never come back, remove it from its groups instead:");
         out.block(
                 "sh",
@@ -78,8 +114,7 @@ final class PlanRecoveries {
         on(facts.instances(), node -> PlanShell.setAside(node, EVERYTHING));
         start("Start it under the same id. It copies everything from the leaders"
                 + (facts.hasVoters() ? ", and a voter gets its vote again." : "."));
-        status(
-                "Repeat this until it prints `missing: []`: then the node is in sync. The exit code does not tell that.");
+        awaitInSync();
     }
 
     private void store() {
@@ -91,6 +126,9 @@ final class PlanRecoveries {
                 + " done. The following steps are for lost data"
                 + (facts.hasVoters() ? "" : ", and for an older backup")
                 + ". They need a copy of each group. Without any, go to *" + CLUSTER + "*.");
+        if (facts.groups().values().stream().anyMatch(Configuration::followsOtherSite)) {
+            preferOtherSite();
+        }
         stopAll();
         if (facts.hasVoters()) {
             out.step("Set aside what is left of the voters' files.");
@@ -109,6 +147,7 @@ final class PlanRecoveries {
                         + (facts.hasVoters() ? "most voters" : "ZooKeeper") + ". If that is lost too, go to *"
                         + store(facts)
                         + "* with a copy, and to *" + CLUSTER + "* without one.");
+        preferOtherSite();
         out.heading(3, "With a copy that was not in sync");
         if (!facts.archives().isEmpty()) {
             out.paragraph("The archive is usually newer than such a copy. Prefer it.");
@@ -133,6 +172,7 @@ final class PlanRecoveries {
 
     private void cluster() {
         out.heading(2, CLUSTER);
+        preferOtherSite();
         if (facts.archives().isEmpty()) {
             noArchive();
             out.paragraph("To begin again without any data, start all nodes with empty data directories"
@@ -247,6 +287,11 @@ final class PlanRecoveries {
         start("Start all nodes, without waiting for one to be ready. Those without data copy it from the others.");
         status("Repeat this until each group has a leader, `missing: []` and `problems: []`. It fails while the nodes"
                 + " start. If it still does after two minutes, the logs of the application have the reason.");
+    }
+
+    private void awaitInSync() {
+        status("Repeat this until it prints `missing: []`: then the node is in sync. The exit code does not tell that."
+                + (facts.hasOtherSite() ? " While this site follows, wait for the exit code 0 of `site status`." : ""));
     }
 
     private String witnesses() {

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Nodes in this process whose groups count commands. Their directories have names that a shell would obey. */
@@ -38,6 +39,7 @@ final class PlannedCluster implements AutoCloseable {
     private final List<GroupId> groups;
     private final boolean archived;
     private final Map<String, HaNode> nodes = new TreeMap<>();
+    private Consumer<HaNode.Builder> settings = builder -> {};
 
     /** @param store the option of ha-admin that finds the store, and its value */
     PlannedCluster(Path directory, List<String> store, boolean archived, String... groups) throws IOException {
@@ -46,6 +48,12 @@ final class PlannedCluster implements AutoCloseable {
         this.archived = archived;
         this.groups = Stream.of(groups).map(GroupId::of).toList();
         Files.createDirectories(directory.resolve("it's the backup"));
+    }
+
+    /** Makes this cluster one of two sites. */
+    PlannedCluster withOtherSite(String nodes, boolean second) {
+        settings = builder -> builder.otherSite(nodes).secondSite(second);
+        return this;
     }
 
     Path data(String node) {
@@ -61,6 +69,7 @@ final class PlannedCluster implements AutoCloseable {
         HaNode.Builder builder = store.get(0).equals("--voters")
                 ? TestNodes.voter(name, store.get(1), data(name))
                 : TestNodes.node(name, store.get(1), data(name));
+        settings.accept(builder);
         if (archived) {
             builder.archive(ArchiveSettings.of(ArchiveStores.open("file:" + directory.resolve("it's the backup")))
                     .withInterval(Duration.ofMillis(100))
