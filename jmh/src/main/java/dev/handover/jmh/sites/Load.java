@@ -2,114 +2,103 @@ package dev.handover.jmh.sites;
 
 import dev.handover.HandoverException;
 import dev.handover.NotLeaderException;
-import java.util.Arrays;
-import java.util.BitSet;
-import java.util.List;
+import dev.handover.replication.ReplicatedLog;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.HdrHistogram.Recorder;
 
-/** Submits commands at a fixed rate to every site that has a leader, and notes what is acknowledged. */
-final class Load implements AutoCloseable {
-    private static final int MAX_IN_FLIGHT = 4096;
+/** Submits numbered commands at a fixed rate while its site has a leader, and notes what is acknowledged. */
+final class Load implements Runnable {
     private static final long MILLI = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long PAUSE_NANOS = 100 * MILLI;
+    private static final int REMEMBERED = 1 << 21;
 
-    private final List<Site> sites;
-    private final int perSecond;
-    private final Thread thread = new Thread(this::run, "load");
-    private volatile boolean closed;
-    private int next;
+    /** Nanoseconds from the submission of a command until it was acknowledged. */
+    final Recorder latency = new Recorder(3);
+
+    volatile int perSecond;
+    private final Supplier<Optional<ReplicatedLog>> leader;
+    private final Semaphore inFlight = new Semaphore(4096);
+    private volatile long next;
     // Guarded by this:
-    private final BitSet acknowledged = new BitSet();
-    /** When each command was acknowledged, in milliseconds after {@link #begunMillis}. */
-    private int[] acknowledgedAt = new int[1 << 20];
-
-    private final long begunMillis = System.currentTimeMillis();
-    private final int[] inFlight = new int[2];
-    private final long[] lastNanos = {System.nanoTime(), System.nanoTime()};
-    private long longestGapNanos;
+    private final Ranges acknowledged = new Ranges();
+    private final long[] acknowledgedMillis = new long[REMEMBERED];
+    private long lastNanos = System.nanoTime();
+    private long resumedNanos = lastNanos;
     private long unknown;
 
-    Load(List<Site> sites, int perSecond) {
-        this.sites = sites;
-        this.perSecond = perSecond;
-        thread.start();
-    }
-
-    private void run() {
-        long sent = 0;
-        long begun = System.nanoTime();
-        while (!closed) {
-            long due = (System.nanoTime() - begun) / MILLI * perSecond / 1000;
-            for (int site = 0; site < sites.size(); site++) {
-                Site.Replica leader = sites.get(site).leader();
-                for (long i = sent; leader != null && i < due && enter(site); i++) {
-                    submit(leader, site, next++);
-                }
-            }
-            sent = due;
-            LockSupport.parkNanos(MILLI);
-        }
-    }
-
-    private void submit(Site.Replica leader, int site, int number) {
-        try {
-            leader.log().submit(Numbers.command(number)).whenComplete((result, failure) -> {
-                boolean isRefused = failure instanceof NotLeaderException;
-                ended(site, number, failure == null, !isRefused);
-            });
-        } catch (HandoverException e) {
-            ended(site, number, false, false);
-        }
-    }
-
-    private synchronized boolean enter(int site) {
-        return inFlight[site] < MAX_IN_FLIGHT && ++inFlight[site] > 0;
-    }
-
-    private synchronized void ended(int site, int number, boolean isAcknowledged, boolean mayBeApplied) {
-        inFlight[site]--;
-        if (!isAcknowledged) {
-            unknown += mayBeApplied ? 1 : 0;
-            return;
-        }
-        long now = System.nanoTime();
-        longestGapNanos = Math.max(longestGapNanos, Math.min(now - lastNanos[0], now - lastNanos[1]));
-        lastNanos[site] = now;
-        acknowledged.set(number);
-        if (number >= acknowledgedAt.length) {
-            acknowledgedAt = Arrays.copyOf(acknowledgedAt, 2 * number);
-        }
-        acknowledgedAt[number] = (int) (System.currentTimeMillis() - begunMillis);
-    }
-
-    /** Returns the longest time without any acknowledgement since the last call. */
-    synchronized long takeLongestGapNanos() {
-        long longest = longestGapNanos;
-        longestGapNanos = 0;
-        return longest;
-    }
-
-    /** Returns when a site last acknowledged a command. */
-    synchronized long lastNanos(Site site) {
-        return lastNanos[sites.indexOf(site)];
-    }
-
-    synchronized BitSet acknowledged() {
-        return (BitSet) acknowledged.clone();
-    }
-
-    /** Returns when a command was acknowledged, in milliseconds since 1970. */
-    synchronized long acknowledgedMillis(int number) {
-        return begunMillis + acknowledgedAt[number];
-    }
-
-    /** Returns the number of commands that were neither acknowledged nor refused. */
-    synchronized long unknown() {
-        return unknown;
+    Load(long firstNumber, Supplier<Optional<ReplicatedLog>> leader) {
+        next = firstNumber;
+        this.leader = leader;
     }
 
     @Override
-    public void close() {
-        closed = true;
+    public void run() {
+        long before = System.nanoTime() / MILLI;
+        for (long thousandths = 0; ; LockSupport.parkNanos(MILLI)) {
+            long now = System.nanoTime() / MILLI;
+            thousandths += (now - before) * perSecond;
+            before = now;
+            ReplicatedLog log = thousandths < 1000 ? null : leader.get().orElse(null);
+            long number = next;
+            for (long i = 0; log != null && i < thousandths / 1000 && inFlight.tryAcquire(); i++) {
+                submit(log, number++);
+            }
+            next = number;
+            thousandths %= 1000;
+        }
+    }
+
+    private void submit(ReplicatedLog log, long number) {
+        long begun = System.nanoTime();
+        try {
+            log.submit(Numbers.command(number, begun)).whenComplete((result, failure) -> {
+                if (failure == null) {
+                    succeeded(number, begun);
+                } else {
+                    failed(!(failure instanceof NotLeaderException));
+                }
+            });
+        } catch (HandoverException refused) {
+            failed(false);
+        }
+    }
+
+    private synchronized void failed(boolean mayBeApplied) {
+        inFlight.release();
+        unknown += mayBeApplied ? 1 : 0;
+    }
+
+    private synchronized void succeeded(long number, long begunNanos) {
+        inFlight.release();
+        long now = System.nanoTime();
+        latency.recordValue(now - begunNanos);
+        resumedNanos = now - lastNanos > PAUSE_NANOS ? now : resumedNanos;
+        lastNanos = now;
+        acknowledged.add(number);
+        acknowledgedMillis[(int) (number % REMEMBERED)] = System.currentTimeMillis();
+    }
+
+    synchronized long lastNanos() {
+        return lastNanos;
+    }
+
+    synchronized long resumedNanos() {
+        return resumedNanos;
+    }
+
+    synchronized Ranges acknowledged() {
+        return acknowledged.copy();
+    }
+
+    synchronized long acknowledgedMillis(long number) {
+        return number >= next || next - number > REMEMBERED / 2 ? 0 : acknowledgedMillis[(int) (number % REMEMBERED)];
+    }
+
+    synchronized long unknown() {
+        return unknown;
     }
 }

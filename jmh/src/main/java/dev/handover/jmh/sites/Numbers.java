@@ -5,51 +5,67 @@ import dev.handover.replication.StateMachine;
 import dev.handover.replication.StateSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
 import java.nio.ByteBuffer;
-import java.util.BitSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.HdrHistogram.Recorder;
 
 /** Remembers the numbers of the commands that were applied, and how long after their submission. */
 final class Numbers implements StateMachine {
     private static final int COMMAND_BYTES = 256;
     private static final byte[] NOTHING = {};
+    /** Stands for the state of an application in each snapshot. */
+    private static final byte[] BALLAST = new byte[8 << 20];
 
-    /** Nanoseconds from the submission of a command, in this JVM, until it was applied here. */
+    /** Nanoseconds from the submission of a command until it was applied here. */
     final Recorder lag = new Recorder(2);
 
-    private BitSet applied = new BitSet();
+    final AtomicInteger restores = new AtomicInteger();
+    private Ranges applied = new Ranges();
 
-    static byte[] command(int number) {
+    static byte[] command(long number, long nowNanos) {
         return ByteBuffer.allocate(COMMAND_BYTES)
-                .putInt(number)
-                .putLong(System.nanoTime())
+                .putLong(number)
+                .putLong(nowNanos)
                 .array();
     }
 
     @Override
     public synchronized byte[] apply(Command command) {
         ByteBuffer bytes = ByteBuffer.wrap(command.payload());
-        int number = bytes.getInt();
-        if (applied.get(number)) {
+        long number = bytes.getLong();
+        if (!applied.add(number)) {
             throw new IllegalStateException("command " + number + " is applied twice");
         }
-        applied.set(number);
         lag.recordValue(System.nanoTime() - bytes.getLong());
         return NOTHING;
     }
 
-    synchronized BitSet applied() {
-        return (BitSet) applied.clone();
+    synchronized Ranges applied() {
+        return applied.copy();
     }
 
     @Override
     public StateSnapshot snapshot() {
-        byte[] bytes = applied().toByteArray();
-        return (StateSnapshot.Handle) out -> out.write(bytes);
+        Ranges state = applied();
+        return (StateSnapshot.Handle) out -> {
+            ObjectOutputStream objects = new ObjectOutputStream(out);
+            objects.writeObject(state);
+            objects.writeObject(BALLAST);
+            objects.flush();
+        };
     }
 
     @Override
     public synchronized void restore(InputStream in) throws IOException {
-        applied = BitSet.valueOf(in.readAllBytes());
+        try {
+            ObjectInputStream objects = new ObjectInputStream(in);
+            applied = (Ranges) objects.readObject();
+            objects.readObject();
+        } catch (ClassNotFoundException e) {
+            throw new IOException(e);
+        }
+        restores.incrementAndGet();
     }
 }

@@ -3,20 +3,15 @@ package dev.handover.jmh.sites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
-/** Measures the lag of a second site, switches, take-overs and the return of the old site. */
+/** Measures the lag and the cost of a second site, an outage of the link, switches and take-overs. */
 public final class SiteBenchmark {
     /** The command of the jar. */
     public static final String COMMAND = "sites";
@@ -24,159 +19,132 @@ public final class SiteBenchmark {
     private static final String USAGE =
             """
             Usage: java -jar benchmarks.jar sites [OPTION...]
-            Two sites of three nodes in one JVM, with a relay between them that delays every byte.
+            Two sites of three nodes, each in a JVM and a network namespace of its own, and a link that delays every
+            frame. It needs Linux, root, unshare, taskset and iproute2. Zero leaves a part out.
 
-              --round-trip n   milliseconds between the sites              (80)
-              --rate n         commands of 256 bytes a second              (20000)
-              --seconds n      in which the lag is measured, and before    (10)
-              --switches n     planned switches                            (100)
-              --take-overs n   cuts of the link with a take-over           (10)
+              --round-trip n   milliseconds between the sites                      (80)
+              --mbit n         bandwidth of the link in each direction             (1000)
+              --rate n         commands of 256 bytes a second                      (20000)
+              --seconds n      in which the lag is measured, and before            (30)
+              --cost n         seconds of comparison with a cluster alone          (60)
+              --outage n       seconds without the link, before that comparison    (60)
+              --switches n     planned switches                                    (100)
+              --take-overs n   cuts of the link with a take-over                   (10)
             """;
+    private static final long CAUGHT_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int MAX_CATCH_UP_SECONDS = 1800;
 
-    private final SlowLink link;
-    private final Load load;
-    private Site leading;
-    private Site following;
-    /** Acknowledged commands that a take-over has lost. */
-    private final BitSet lost = new BitSet();
+    private final Map<String, Integer> options = new TreeMap<>(Map.of(
+            "--round-trip", 80,
+            "--mbit", 1000,
+            "--rate", 20_000,
+            "--seconds", 30,
+            "--cost", 60,
+            "--outage", 60,
+            "--switches", 100,
+            "--take-overs", 10));
 
-    private SiteBenchmark(SlowLink link, Load load, Site home, Site second) {
-        this.link = link;
-        this.load = load;
-        leading = home;
-        following = second;
-    }
+    private SiteBenchmark() {}
 
     /** Runs the benchmark, and prints its figures. */
     public static void main(String[] arguments) throws Exception {
-        Map<String, Integer> options = new TreeMap<>(
-                Map.of("--round-trip", 80, "--rate", 20_000, "--seconds", 10, "--switches", 100, "--take-overs", 10));
+        SiteBenchmark benchmark = new SiteBenchmark();
         for (int i = 0; i < arguments.length; i += 2) {
             if (i + 1 == arguments.length
                     || !arguments[i + 1].matches("[0-9]{1,6}")
-                    || options.put(arguments[i], Integer.valueOf(arguments[i + 1])) == null) {
+                    || benchmark.options.put(arguments[i], Integer.valueOf(arguments[i + 1])) == null) {
                 System.out.print(USAGE);
                 return;
             }
         }
         Path directory = Files.createTempDirectory(Files.createDirectories(Path.of("target")), COMMAND);
-        try (SlowLink link = new SlowLink(options.getOrDefault("--round-trip", 0));
-                Site home = new Site(false, directory);
-                Site second = new Site(true, directory)) {
-            home.reaches(second, link);
-            second.reaches(home, link);
-            home.start();
-            second.start();
-            home.awaitInSync();
-            second.awaitInSync();
-            try (Load load = new Load(List.of(home, second), options.getOrDefault("--rate", 0))) {
-                SiteBenchmark benchmark = new SiteBenchmark(link, load, home, second);
-                benchmark.lag(options.getOrDefault("--seconds", 0));
-                benchmark.switches(options.getOrDefault("--switches", 0));
-                benchmark.takeOvers(options.getOrDefault("--take-overs", 0));
-            }
-        }
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
+        try (SiteProcess first = new SiteProcess(Place.FIRST, directory);
+                SiteProcess second = new SiteProcess(Place.SECOND, directory);
+                SiteProcess alone = new SiteProcess(Place.ALONE, directory);
+                SlowLink link = new SlowLink(
+                        first.device(),
+                        second.device(),
+                        benchmark.option("--round-trip"),
+                        benchmark.option("--mbit"))) {
+            Cost cost = new Cost(first, second, alone, benchmark.option("--rate"));
+            benchmark.run(first.site(), second.site(), alone.site(), link, cost);
+        } finally {
+            Directories.delete(directory);
         }
     }
 
-    private void lag(int seconds) throws InterruptedException {
+    private int option(String name) {
+        return Objects.requireNonNull(options.get(name));
+    }
+
+    private void run(Site first, Site second, Site alone, SlowLink link, Cost cost) throws Exception {
+        boolean compares = option("--cost") > 0;
+        List<Site> sites = compares ? List.of(first, second, alone) : List.of(first, second);
+        for (Site site : sites) {
+            site.start();
+        }
+        for (Site site : sites) {
+            site.awaitInSync();
+            site.write(option("--rate"));
+        }
+        TimeUnit.SECONDS.sleep(option("--seconds"));
+        alone.write(0);
+        lag(first, second, option("--seconds"));
+        if (compares) {
+            cost.measure("link up", option("--cost"));
+        }
+        if (option("--outage") > 0) {
+            link.cut(true);
+            TimeUnit.SECONDS.sleep(option("--outage"));
+            if (compares) {
+                cost.measure("link down", option("--cost"));
+            }
+            catchUp(first, second, link);
+        }
+        alone.stop();
+        Changes changes = new Changes(link, first, second);
+        changes.switches(option("--switches"));
+        changes.takeOvers(option("--take-overs"));
+    }
+
+    private static void lag(Site first, Site second, int seconds) throws InterruptedException {
+        second.sample();
+        first.sample();
         TimeUnit.SECONDS.sleep(seconds);
-        following.replicas().forEach(replica -> replica.numbers().lag.reset());
-        int before = load.acknowledged().cardinality();
-        TimeUnit.SECONDS.sleep(seconds);
-        Histogram lag = new Histogram(2);
-        following.replicas().forEach(replica -> lag.add(replica.numbers().lag.getIntervalHistogram()));
+        long perSecond = first.sample().perSecond();
+        Histogram lag = second.sample().lag();
         System.out.printf(
                 Locale.ROOT,
                 "%d commands/s; from their submission until the second site has applied them: p50 %.0f ms, p99 %.0f ms%n",
-                (load.acknowledged().cardinality() - before) / Math.max(1, seconds),
+                perSecond,
                 lag.getValueAtPercentile(50) / 1e6,
                 lag.getValueAtPercentile(99) / 1e6);
     }
 
-    private void switches(int count) throws Exception {
-        List<Long> gaps = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            load.takeLongestGapNanos();
-            leading.insist("switch");
-            changeSides();
-            awaitServed(System.nanoTime());
-            gaps.add(load.takeLongestGapNanos());
-        }
-        System.out.printf(
-                "%d switches: gap %s; %d acknowledged commands lost, %d with an unknown outcome%n",
-                count, summary(gaps), missing().cardinality(), load.unknown());
-    }
-
-    private void takeOvers(int count) throws Exception {
-        List<Long> serves = new ArrayList<>();
-        List<Long> overlaps = new ArrayList<>();
-        int aboveShown = 0;
-        for (int i = 0; i < count; i++) {
-            link.cut(true);
-            Map<String, String> plan = following.insist("plan");
-            long confirmed = System.nanoTime();
-            following.insist("take-over " + plan.get("lastIndex"));
-            changeSides();
-            serves.add(awaitServed(confirmed) - confirmed);
-
-            link.cut(false);
-            long back = System.nanoTime();
-            await(following::hasLeft);
-            overlaps.add(Math.max(0, load.lastNanos(following) - back));
-            following.stop();
-            long since = Instant.parse(plan.getOrDefault("since", "")).toEpochMilli();
-            BitSet missing = missing();
-            aboveShown += missing.stream().anyMatch(number -> load.acknowledgedMillis(number) < since) ? 1 : 0;
-            lost.or(missing);
-            following.start();
-            following.awaitInSync();
-        }
-        System.out.printf(
-                "%d take-overs: serves after %s; %d lost more than was shown%n"
-                        + "the old site acknowledges after the link is back: %s%n",
-                count, summary(serves), aboveShown, summary(overlaps));
-    }
-
-    private void changeSides() {
-        Site before = leading;
-        leading = following;
-        following = before;
-    }
-
-    /** Returns the time at which the leading site is seen to have acknowledged a command after the given one. */
-    private long awaitServed(long afterNanos) throws IOException, InterruptedException {
-        await(() -> load.lastNanos(leading) - afterNanos > 0);
-        return System.nanoTime();
-    }
-
-    /** Returns the acknowledged commands that the leading site lacks, apart from earlier losses. */
-    private BitSet missing() throws Exception {
-        BitSet missing = load.acknowledged();
-        missing.andNot(leading.applied());
-        missing.andNot(lost);
-        return missing;
-    }
-
-    private static void await(BooleanSupplier condition) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new IOException("the sites have not done what was expected within a minute");
+    private static void catchUp(Site first, Site second, SlowLink link) throws Exception {
+        long kept = first.diskBytes();
+        first.sample();
+        second.sample();
+        link.cut(false);
+        int restores = 0;
+        for (int i = 0; i < MAX_CATCH_UP_SECONDS; i++) {
+            TimeUnit.SECONDS.sleep(1);
+            Site.Sample sample = second.sample();
+            restores += sample.restores();
+            if (sample.lag().getTotalCount() > 0 && sample.lag().getMaxValue() < CAUGHT_UP_NANOS) {
+                Site.Sample meanwhile = first.sample();
+                System.out.printf(
+                        Locale.ROOT,
+                        "after the outage: %d MiB on a node of the first site; caught up in %d s, with %d snapshots;"
+                                + " meanwhile %d commands/s, p99 %.1f ms%n",
+                        kept >> 20,
+                        TimeUnit.NANOSECONDS.toSeconds(meanwhile.nanos()),
+                        restores,
+                        meanwhile.perSecond(),
+                        meanwhile.latency().getValueAtPercentile(99) / 1e6);
+                return;
             }
-            TimeUnit.MILLISECONDS.sleep(1);
         }
-    }
-
-    private static String summary(List<Long> nanos) {
-        List<Long> sorted = nanos.stream().sorted().toList();
-        return sorted.isEmpty()
-                ? "not measured"
-                : "median " + sorted.get(sorted.size() / 2) / 1_000_000 + " ms, maximum "
-                        + sorted.get(sorted.size() - 1) / 1_000_000 + " ms";
+        throw new IOException("the second site has not caught up in " + MAX_CATCH_UP_SECONDS + " s");
     }
 }

@@ -1,111 +1,93 @@
 package dev.handover.jmh.sites;
 
-import io.netty.bootstrap.Bootstrap;
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
-import java.net.InetSocketAddress;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
-/** Relays TCP connections on the loopback interface, and delays their bytes in both directions. It can be cut. */
+/**
+ * Passes Ethernet frames between two {@link Namespace namespaces} after a delay. TCP sees the round trip, so its slow
+ * start and its retransmissions are part of every figure. A cut link drops frames silently.
+ */
 final class SlowLink implements AutoCloseable {
-    static final String HOST = "127.0.0.1";
+    /** The kernel passes several segments of TCP as one frame. */
+    private static final int MAX_FRAME_BYTES = 128 << 10;
+    /** A router drops the frames that would wait longer for their turn. */
+    private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    private final ChannelGroup connections = new DefaultChannelGroup(loop.next());
-    private final long delayMillis;
+    private record Frame(long dueNanos, byte[] bytes) {}
+
+    private final long delayNanos;
+    private final int megabits;
     private volatile boolean isCut;
+    private volatile boolean isClosed;
 
-    SlowLink(long roundTripMillis) {
-        delayMillis = roundTripMillis / 2;
+    SlowLink(Path one, Path other, long roundTripMillis, int megabits) throws IOException {
+        this.megabits = Math.max(1, megabits);
+        delayNanos = TimeUnit.MILLISECONDS.toNanos(roundTripMillis) / 2;
+        RandomAccessFile first = new RandomAccessFile(one.toFile(), "rw");
+        RandomAccessFile second = new RandomAccessFile(other.toFile(), "rw");
+        carry(first, second);
+        carry(second, first);
     }
 
-    /** Returns a port whose connections are relayed to the given one. */
-    int portFor(int target) throws InterruptedException {
-        Channel server = new ServerBootstrap()
-                .group(loop)
-                .channel(NioServerSocketChannel.class)
-                .childOption(ChannelOption.AUTO_READ, false)
-                .childHandler(new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel accepted) {
-                        relay(accepted, target);
-                    }
-                })
-                .bind(HOST, 0)
-                .sync()
-                .channel();
-        return ((InetSocketAddress) server.localAddress()).getPort();
-    }
-
-    private void relay(Channel accepted, int target) {
-        connections.add(accepted);
-        if (isCut) {
-            accepted.close();
-            return;
-        }
-        new Bootstrap()
-                .group(loop)
-                .channel(NioSocketChannel.class)
-                .handler(new Delay(accepted))
-                .connect(HOST, target)
-                .addListener((ChannelFutureListener) dialled -> {
-                    if (dialled.isSuccess()) {
-                        connections.add(dialled.channel());
-                        accepted.pipeline().addLast(new Delay(dialled.channel()));
-                        accepted.config().setAutoRead(true);
-                    } else {
-                        accepted.close();
-                    }
-                });
-    }
-
-    private final class Delay extends ChannelInboundHandlerAdapter {
-        private final Channel to;
-
-        Delay(Channel to) {
-            this.to = to;
-        }
-
-        @Override
-        public void channelRead(ChannelHandlerContext context, Object bytes) {
-            context.executor().schedule(() -> to.writeAndFlush(bytes), delayMillis, TimeUnit.MILLISECONDS);
-        }
-
-        @Override
-        public void channelInactive(ChannelHandlerContext context) {
-            if (!context.executor().isShuttingDown()) {
-                context.executor().schedule(() -> to.close(), delayMillis, TimeUnit.MILLISECONDS);
+    private void carry(RandomAccessFile from, RandomAccessFile to) {
+        BlockingQueue<Frame> underWay = new LinkedBlockingQueue<>();
+        AtomicLong freeNanos = new AtomicLong(System.nanoTime());
+        byte[] buffer = new byte[MAX_FRAME_BYTES];
+        repeat(() -> {
+            int length = from.read(buffer);
+            long now = System.nanoTime();
+            long waits = Math.max(0, freeNanos.get() - now);
+            if (!isCut && waits < QUEUE_NANOS) {
+                freeNanos.set(now + waits + length * 8000L / megabits);
+                underWay.put(new Frame(freeNanos.get() + delayNanos, Arrays.copyOf(buffer, length)));
             }
-        }
-
-        @Override
-        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            context.close(); // the other end was reset
-        }
+        });
+        repeat(() -> {
+            Frame frame = underWay.take();
+            while (frame.dueNanos - System.nanoTime() > 0) {
+                LockSupport.parkNanos(frame.dueNanos - System.nanoTime());
+            }
+            to.write(frame.bytes);
+        });
     }
 
-    /** Ends all connections and every new one, or lets them pass again. */
+    private interface Step {
+        void run() throws IOException, InterruptedException;
+    }
+
+    /** The thread ends when the namespaces do, because their devices then fail. */
+    private void repeat(Step step) {
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        while (!isClosed) {
+                            step.run();
+                        }
+                    } catch (IOException | InterruptedException e) {
+                        if (!isClosed) {
+                            throw new IllegalStateException("the link has failed", e);
+                        }
+                    }
+                },
+                "link");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Drops all frames from now on, or lets them pass again. */
     void cut(boolean value) {
         isCut = value;
-        if (value) {
-            connections.close().awaitUninterruptibly();
-        }
     }
 
     @Override
     public void close() {
-        loop.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
+        isClosed = true;
     }
 }
