@@ -265,7 +265,7 @@ class PreferredLeaderTest {
                         : step.step().isLast() ? -1 : 0;
                 most = Math.max(most, underWay);
             }
-            assertThat(most).isBetween(1, PreferredMoves.AT_MOST);
+            assertThat(most).as("most at a time in %s", steps).isBetween(1, PreferredMoves.AT_MOST);
         } finally {
             a.close();
             b.close();
