@@ -13,15 +13,12 @@ import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.Proposal;
 import dev.handover.replication.protocol.ProtocolOptions;
 import dev.handover.replication.protocol.RecoveredReplica;
-import dev.handover.replication.protocol.RecoveredReplica.EpochStart;
 import dev.handover.replication.protocol.ReplicaProtocol;
-import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.replication.protocol.SpareSetting;
-import dev.handover.replication.storage.SnapshotInfo;
-import dev.handover.replication.storage.SnapshotSource;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,13 +29,16 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/** One simulated node: a real core and a real link, on a disk that loses what is not synced. It takes no snapshots. */
-final class SimNode implements SiteHost, Excerpts.Files {
+/** One simulated node: a real core and a real link, on a disk that loses what is not synced. */
+final class SimNode implements SiteHost {
+    private static final ProtocolOptions OPTIONS = ProtocolOptions.defaults().withSnapshotMarginEntries(10);
+
     final NodeId id;
     final SimSite site;
-    /** The durable log. */
-    final List<LogEntry> log = new ArrayList<>();
 
+    SimDisk disk = new SimDisk();
+    SimState state;
+    SimSnapshots snapshots;
     ReplicaProtocol core;
     SiteLink link;
     ReplicaId self;
@@ -48,11 +48,9 @@ final class SimNode implements SiteHost, Excerpts.Files {
     private final Deque<Effect> effects = new ArrayDeque<>();
     private final Set<Long> awaited = new HashSet<>();
     private final Map<Long, CompletableFuture<Long>> reads = new HashMap<>();
-    private UUID lineage;
-    private long highestEpoch;
+    private Excerpts excerpts;
     private long boots;
     private int process;
-    private long applied;
     private long diskFreeMillis;
 
     SimNode(SiteWorld world, SimSite site, NodeId id) {
@@ -67,39 +65,39 @@ final class SimNode implements SiteHost, Excerpts.Files {
     }
 
     void start() {
-        if (lineage != null && !lineage.equals(site.stored.configuration().lineage())) {
-            world.left(log);
-            log.clear();
-            lineage = null;
-            highestEpoch = 0;
-            self = new ReplicaId(id, newId());
+        if (disk.lineage != null
+                && !disk.lineage.equals(site.stored.configuration().lineage())) {
+            setDiskAside();
         }
-        List<EpochStart> epochs = new ArrayList<>();
-        for (LogEntry entry : log) {
-            if (epochs.isEmpty() || epochs.get(epochs.size() - 1).epoch() != entry.epoch()) {
-                epochs.add(new EpochStart(entry.index(), entry.epoch()));
-            }
-        }
-        long timestamp = log.isEmpty() ? 0 : log.get(log.size() - 1).timestamp();
-        RecoveredReplica recovered = new RecoveredReplica(
-                lineage, highestEpoch, ++boots, 1, log.size(), epochs, timestamp, SnapshotPosition.NONE);
-        core = new ReplicaProtocol(ProtocolOptions.defaults(), self, recovered, this::newId);
+        RecoveredReplica recovered = disk.recover(++boots);
+        state = world.empty.at(recovered.snapshot());
+        snapshots = new SimSnapshots(world, this);
+        excerpts = new Excerpts(snapshots, 40);
+        core = new ReplicaProtocol(OPTIONS, self, recovered, this::newId);
         core.spare().set(world.hasSpare ? SpareSetting.Wish.ALWAYS : SpareSetting.Wish.NEVER);
         List<NodeId> others =
                 world.other(site).nodes.stream().map(node -> node.id).toList();
-        link = new SiteLink(this, core, self, ProtocolOptions.defaults(), others, site.second);
+        link = new SiteLink(this, core, self, OPTIONS, others, site.second);
         step(new Event.Tick(nanos(), wallMillis()));
         step(new Event.Start());
         world.reconnect();
         tick();
     }
 
+    void setDiskAside() {
+        world.left(disk);
+        disk = new SimDisk();
+        self = new ReplicaId(id, newId());
+    }
+
     void crash() {
+        if (runs() && snapshots.isCopying()) {
+            world.count("copies ended by a crash");
+        }
         core = null;
         link = null;
         fault = null;
         process++;
-        applied = 0;
         effects.clear();
         awaited.clear();
         reads.clear();
@@ -186,16 +184,22 @@ final class SimNode implements SiteHost, Excerpts.Files {
                 sendToMate(send.to(), send.message());
             }
         } else if (effect instanceof Effect.Write || effect instanceof Effect.Fetch) {
-            diskFreeMillis = Math.max(diskFreeMillis, world.now) + (world.random.nextInt(200) == 0 ? 40 : 1);
-            later(diskFreeMillis - world.now, () -> onDisk(effect));
+            afterWrites(() -> onDisk(effect));
+            if (effect instanceof Effect.InstallSnapshot install) {
+                state = state.at(install.position());
+                step(new Event.Applied(appliedIndex()));
+            }
+        } else if (effect instanceof Effect.SendSnapshot send) {
+            snapshots.send(send.to());
         } else if (effect instanceof Effect.Apply apply) {
             for (LogEntry entry : apply.entries()) {
-                applied = entry.index();
+                state = state.apply(entry);
                 if (entry.kind() == LogEntry.Kind.COMMAND && awaited.remove(entry.sequence())) {
                     world.acknowledged(entry);
                 }
             }
-            step(new Event.Applied(applied));
+            step(new Event.Applied(appliedIndex()));
+            snapshots.applied(state);
         } else if (effect instanceof Effect.ReadReady ready) {
             reads.remove(ready.readId()).complete(ready.index());
         } else if (effect instanceof Effect.ReadFailed failed) {
@@ -225,25 +229,53 @@ final class SimNode implements SiteHost, Excerpts.Files {
         }
     }
 
+    /** Runs a task when all earlier writes are durable. */
+    void afterWrites(Runnable task) {
+        diskFreeMillis = Math.max(diskFreeMillis, world.now) + (world.random.nextInt(200) == 0 ? 40 : 1);
+        later(diskFreeMillis - world.now, task);
+    }
+
     private void onDisk(Effect effect) {
         if (effect instanceof Effect.Fetch fetch) {
-            step(new Event.Fetched(fetch.fetchId(), between(fetch.fromIndex(), fetch.toIndex(), 100)));
-        } else if (effect instanceof Effect.WriteEntries write) {
-            write.entries().forEach(world::written);
-            log.addAll(write.entries());
+            step(new Event.Fetched(fetch.fetchId(), disk.read(fetch.fromIndex(), fetch.toIndex(), 100)));
+        } else if (effect instanceof Effect.Write write) {
+            if (write instanceof Effect.WriteEntries entries) {
+                entries.entries().forEach(world::written);
+            }
+            if (write instanceof Effect.CompactLog compact) {
+                disk.compact(keptFrom(compact.firstIndex()));
+            } else {
+                disk.write(write);
+            }
             step(new Event.Persisted(write.writeId()));
-        } else if (effect instanceof Effect.TruncateLog truncate) {
-            log.subList((int) truncate.fromIndex() - 1, log.size()).clear();
-            step(new Event.Persisted(truncate.writeId()));
-        } else if (effect instanceof Effect.WriteState state) {
-            lineage = state.lineage();
-            highestEpoch = state.highestEpoch();
-            step(new Event.Persisted(state.writeId()));
         }
     }
 
-    private List<LogEntry> between(long from, long to, int most) {
-        return List.copyOf(log.subList((int) from - 1, (int) Math.min(Math.min(to, log.size()), from - 1 + most)));
+    /** Keeps the log that the other site needs, within the limit of the backlog. */
+    private long keptFrom(long wanted) {
+        long needed = link.otherSite().values().stream()
+                .filter(report -> report.copy() != null)
+                .mapToLong(report -> report.copy().commitIndex())
+                .min()
+                .orElse(1);
+        return site.leads() ? Math.min(wanted, Math.max(needed, wanted - world.backlogEntries())) : wanted;
+    }
+
+    /** Handles that the connection with a node of the other site was made or lost. */
+    void connectionChanged(NodeId peer) {
+        link.connectionChanged(peer);
+        try {
+            excerpts.release(peer);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void received(NodeId from, SiteMessage message) {
+        if (message instanceof SiteMessage.Snapshot) {
+            snapshots.supplier = from;
+        }
+        link.received(from, message);
     }
 
     // ---- what the link needs
@@ -270,13 +302,13 @@ final class SimNode implements SiteHost, Excerpts.Files {
 
     @Override
     public void install(Message message) {
-        throw new AssertionError("no log is compacted here");
+        snapshots.install(message);
     }
 
     @Override
     public void send(NodeId to, SiteMessage message) {
         SiteMessage decoded = SiteCodec.decode(SiteCodec.encode(message));
-        world.send(this, to, node -> node.link.received(id, decoded));
+        world.send(this, to, node -> node.received(id, decoded));
     }
 
     @Override
@@ -295,7 +327,7 @@ final class SimNode implements SiteHost, Excerpts.Files {
 
     @Override
     public long appliedIndex() {
-        return applied;
+        return state.last.index();
     }
 
     @Override
@@ -335,32 +367,13 @@ final class SimNode implements SiteHost, Excerpts.Files {
 
     @Override
     public CompletableFuture<SiteMessage> excerpt(NodeId asker, SiteMessage question, Report report) {
-        return here(
-                CompletableFuture.completedFuture(new Excerpts(this, 40).answer(asker, question, report, List.of())));
+        CompletableFuture<SiteMessage> answer = new CompletableFuture<>();
+        later(world.between(0, 3), () -> answer.complete(excerpts.answer(asker, question, report, List.of())));
+        return answer;
     }
 
     @Override
     public void note(boolean isProblem, String text) {
         world.trace(id + ": " + text);
-    }
-
-    @Override
-    public long firstIndex() {
-        return 1;
-    }
-
-    @Override
-    public List<LogEntry> read(long fromIndex, int maxEntries) {
-        return between(fromIndex, core.commitIndex(), maxEntries);
-    }
-
-    @Override
-    public List<SnapshotInfo> snapshots() {
-        return List.of();
-    }
-
-    @Override
-    public SnapshotSource open(SnapshotInfo snapshot) {
-        throw new AssertionError("there is no snapshot");
     }
 }

@@ -27,7 +27,19 @@ class SiteSimulationTest {
         }
         System.out.println("two sites: " + counts);
         assertThat(counts)
-                .containsKeys("switches", "take-overs", "ways given", "lost commands", "reads on the following site");
+                .containsKeys("switches", "take-overs", "ways given", "lost commands", "reads on the following site")
+                .containsKeys(
+                        "snapshots copied",
+                        "snapshots within a site",
+                        "copies ended by a cut link",
+                        "copies ended by a crash",
+                        "copies resumed",
+                        "copies from another node",
+                        "copies of a newer snapshot",
+                        "chunks of a deleted snapshot",
+                        "switches right after a snapshot",
+                        "take-overs right after a snapshot",
+                        "ways given at a compacted entry");
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.handover.NodeId;
 import dev.handover.Role;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.site.SimState.Entry;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,23 +29,15 @@ final class SiteWorld {
 
     private record Task(long at, long number, Runnable run) {}
 
-    /** An entry that is compared by its values. The sequence identifies a command. */
-    private record Entry(long index, long epoch, long timestamp, long sequence) {
-        static Entry of(LogEntry entry) {
-            return new Entry(entry.index(), entry.epoch(), entry.timestamp(), entry.sequence());
-        }
-
-        static List<Entry> of(List<LogEntry> log) {
-            return log.stream().map(Entry::of).toList();
-        }
-    }
-
     private record Acknowledged(Entry entry, long at) {}
 
     private record TakenOver(long turn, long lossSince) {}
 
     final Random random;
     final boolean hasSpare;
+    final SimState empty = SimState.empty();
+    /** Number of entries between two snapshots of a node. */
+    final int snapshotEntries;
     /** How often something has happened. */
     final Map<String, Integer> counts = new TreeMap<>();
 
@@ -54,9 +47,11 @@ final class SiteWorld {
     boolean ignoresGate;
 
     private final boolean takesOver;
+    private final int backlog;
     private final SimSite home = new SimSite(this, false);
     private final SimSite second = new SimSite(this, true);
     private final List<SimNode> nodes = new ArrayList<>();
+    private final Map<NodeId, SimNode> byId = new HashMap<>();
     private final PriorityQueue<Task> tasks =
             new PriorityQueue<>(Comparator.comparingLong(Task::at).thenComparingLong(Task::number));
     /** The connections, each with the arrival of its last message. */
@@ -68,8 +63,16 @@ final class SiteWorld {
     private final List<TakenOver> takeOvers = new ArrayList<>();
     private final Set<Entry> setAside = new HashSet<>();
     private final List<String> trace = new ArrayList<>();
+    /** The end of the log at which each node has last stopped because it had missed a take-over. */
+    private final Map<SimNode, List<Long>> stoppedAt = new HashMap<>();
+
+    private final Set<SimNode> stoppedAgain = new HashSet<>();
     private boolean isLinkCut;
+    private boolean disturbs;
     private boolean writes = true;
+    /** No random fault begins before this time, so that a take-over is not prevented. */
+    private long quietUntil;
+
     private long numbers;
     private long highestAcknowledged;
 
@@ -77,12 +80,15 @@ final class SiteWorld {
         random = new Random(seed * 0x9E3779B97F4A7C15L);
         hasSpare = seed % 2 == 0;
         takesOver = seed % 3 != 0;
+        snapshotEntries = seed % 5 == 4 ? Integer.MAX_VALUE : between(5, 40);
+        backlog = random.nextBoolean() ? 0 : between(1, 100);
         for (SimSite site : List.of(home, second)) {
             for (int i = 1; i <= 3; i++) {
                 site.nodes.add(new SimNode(this, site, NodeId.of((site.second ? "b" : "a") + i)));
             }
             nodes.addAll(site.nodes);
         }
+        nodes.forEach(node -> byId.put(node.id, node));
     }
 
     void run() {
@@ -97,10 +103,13 @@ final class SiteWorld {
         call();
         pass(2000);
         isCalm = false;
+        disturbs = true;
         for (int i = 0; i < 25; i++) {
+            pass(Math.max(0, quietUntil - now));
             disturb();
             pass(random.nextInt(3) == 0 ? between(0, 300) : between(300, 3000));
         }
+        disturbs = false;
         heal();
         check();
     }
@@ -127,6 +136,11 @@ final class SiteWorld {
 
     SimSite other(SimSite site) {
         return site == home ? second : home;
+    }
+
+    /** Returns how many entries a node keeps for the other site at most. In the end, every copy can catch up. */
+    int backlogEntries() {
+        return isCalm ? Integer.MAX_VALUE : backlog;
     }
 
     boolean obeys(boolean isAllowed) {
@@ -158,13 +172,13 @@ final class SiteWorld {
         if (node.site == peer.site) {
             node.step(new Event.PeerConnected(peer.id));
         } else {
-            node.link.connectionChanged(peer.id);
+            node.connectionChanged(peer.id);
         }
     }
 
     private static void disconnected(SimNode node, SimNode peer, boolean isRefused) {
         if (node.site != peer.site) {
-            node.link.connectionChanged(peer.id);
+            node.connectionChanged(peer.id);
             return;
         }
         node.step(new Event.PeerDisconnected(peer.id));
@@ -173,8 +187,12 @@ final class SiteWorld {
         }
     }
 
+    private SimNode node(NodeId id) {
+        return byId.get(id);
+    }
+
     void send(SimNode from, NodeId id, Consumer<SimNode> arrival) {
-        SimNode to = nodes.stream().filter(node -> node.id.equals(id)).findAny().orElseThrow();
+        SimNode to = node(id);
         long[] connection = connections.get(List.of(from, to));
         if (connection != null) {
             int stall = !isCalm && random.nextInt(400) == 0 ? between(100, 3000) : 0;
@@ -224,20 +242,58 @@ final class SiteWorld {
                 takeOverLater(other(node.site));
             }
             case 3 -> {
-                isLinkCut = true;
+                cutLink();
                 takeOverLater(node.site);
             }
             case 4 -> isolated.add(node);
             case 5 -> node.site.isAway = true;
             case 6, 7, 8 -> mend();
             default -> {
-                nodes.forEach(each -> each.later(0, () -> each.link.switchOver().thenRun(() -> count("switches"))));
+                switchOver();
                 if (random.nextBoolean()) {
                     after(between(0, 250), this::disturb);
                 }
             }
         }
         reconnect();
+    }
+
+    private void cutLink() {
+        if (!isLinkCut && nodes.stream().anyMatch(node -> node.runs() && node.snapshots.isCopying())) {
+            count("copies ended by a cut link");
+        }
+        isLinkCut = true;
+        reconnect();
+    }
+
+    private void switchOver() {
+        nodes.forEach(each -> each.later(0, () -> each.link.switchOver().thenRun(() -> count("switches"))));
+    }
+
+    /** Sometimes interrupts a node that is copying a snapshot. The other faults would rarely hit this moment. */
+    void copies(SimNode node) {
+        if (!disturbs || random.nextInt(25) > 0) {
+            return;
+        }
+        int dice = random.nextInt(3);
+        SimNode supplier = node(node.snapshots.supplier);
+        trace("interruption " + dice + " " + node.id);
+        after(between(0, 80), dice == 0 ? this::cutLink : dice == 1 ? node::crash : supplier::crash);
+        after(between(100, 1500), this::mend);
+    }
+
+    /** Sometimes lets the site of a node lead that has just copied a snapshot. */
+    void copied(SimNode node) {
+        count("snapshots copied");
+        int dice = disturbs ? random.nextInt(10) : -1;
+        if (dice == 0 && takesOver) {
+            trace("cut after the snapshot of " + node.id);
+            cutLink();
+            quietUntil = now + 6500;
+            takeOverLater(node.site);
+        } else if (dice == 1 || dice == 2) {
+            after(between(100, 900), this::switchOver);
+        }
     }
 
     private void takeOverLater(SimSite site) {
@@ -261,6 +317,7 @@ final class SiteWorld {
         home.isAway = false;
         second.isAway = false;
         nodes.stream().filter(node -> node.fault != null).forEach(SimNode::crash);
+        nodes.stream().filter(stoppedAgain::remove).forEach(SimNode::setDiskAside);
         nodes.stream().filter(node -> !node.runs()).forEach(SimNode::start);
         reconnect();
     }
@@ -268,12 +325,23 @@ final class SiteWorld {
     private void heal() {
         pass(8000); // what the operator has begun
         isCalm = true;
-        for (int i = 0; i < 10; i++) {
+        for (int i = 0; i < 10 && (i < 3 || !hasSettled()); i++) {
             mend();
             pass(2500);
         }
         writes = false;
         pass(2000);
+    }
+
+    /** Returns whether one site leads, and every replica runs and is at most a second behind. */
+    private boolean hasSettled() {
+        return home.leads() != second.leads()
+                && nodes.stream()
+                        .allMatch(node -> node.fault == null
+                                && node.link.report().turn()
+                                        == Turns.of(
+                                                node.site.stored.configuration().epoch())
+                                && node.state.last.timestamp() > FIRST_MILLIS + now - 1000);
     }
 
     // ---- checks
@@ -290,7 +358,7 @@ final class SiteWorld {
                         .collect(Collectors.joining("\n"));
     }
 
-    private void count(String what) {
+    void count(String what) {
         counts.merge(what, 1, Integer::sum);
     }
 
@@ -304,9 +372,36 @@ final class SiteWorld {
             takeOvers.add(
                     new TakenOver(Turns.of(next.epoch()), Instant.parse(since).toEpochMilli() - FIRST_MILLIS));
             count("take-overs");
+            countBeginning("take-overs", next, 8000);
+        } else if (reason.startsWith(Turns.SWITCHED)) {
+            countBeginning("switches", next, 1500);
         } else if (reason.startsWith("gave way")) {
             assertThat(takeOvers).as("a site gives way only after a take-over").isNotEmpty();
             count("ways given");
+            gaveWay(next);
+        }
+    }
+
+    private void countBeginning(String what, Configuration first, long withinMillis) {
+        SimSnapshots leader = node(first.leader().node()).snapshots;
+        if (!leader.copied.isNone() && now - leader.copiedMillis < withinMillis) {
+            count(what + " right after a snapshot");
+        }
+    }
+
+    /** The entry that a site names when it gives way must be the last one before the other site's turn. */
+    private void gaveWay(Configuration next) {
+        long turn = Turns.of(next.epoch()) - 1;
+        long first = entries.values().stream()
+                .filter(entry -> Turns.of(entry.epoch()) == turn)
+                .mapToLong(Entry::index)
+                .min()
+                .orElseThrow();
+        assertThat(Turns.parting(next)).isIn(-1L, first - 1);
+        SimSite winner = turn % 2 == 0 ? home : second;
+        if (winner.nodes.stream()
+                .anyMatch(node -> node.runs() && node.core.role() == Role.LEADER && node.disk.firstIndex() > first)) {
+            count(Turns.parting(next) < 0 ? "ways given at an unknown entry" : "ways given at a compacted entry");
         }
     }
 
@@ -322,8 +417,8 @@ final class SiteWorld {
         highestAcknowledged = Math.max(highestAcknowledged, entry.index());
     }
 
-    void left(List<LogEntry> log) {
-        setAside.addAll(Entry.of(log));
+    void left(SimDisk disk) {
+        setAside.addAll(disk.entries(empty));
     }
 
     /** Only a take-over may stop replicas: those of the site that gives way, and those that missed it. */
@@ -335,6 +430,11 @@ final class SiteWorld {
             assertThat(Turns.of(node.core.epochAt(node.core.lastIndex())))
                     .as(node.fault)
                     .isLessThan(Turns.of(node.core.epoch()));
+            List<Long> end = List.of(node.core.lastIndex(), node.core.epochAt(node.core.lastIndex()));
+            if (end.equals(stoppedAt.put(node, end))) { // the remedy that the fault names
+                count("stragglers that need an empty disk");
+                stoppedAgain.add(node);
+            }
         }
     }
 
@@ -342,17 +442,23 @@ final class SiteWorld {
         List<SimNode> leaders =
                 nodes.stream().filter(node -> node.core.role() == Role.LEADER).toList();
         assertThat(leaders).as("leaders in the end").hasSize(1);
-        List<Entry> history = Entry.of(leaders.get(0).log);
+        List<Entry> history = leaders.get(0).disk.entries(empty);
         for (SimNode node : nodes) {
             if (!node.link.blocked().isEmpty() && !takeOvers.isEmpty()) {
                 count("blocked copies"); // W3: it has entries that a take-over has given up
             } else {
-                assertThat(Entry.of(node.log).equals(history))
+                assertThat(node.disk.entries(empty).equals(history))
                         .as(node.id + " has the leader's log")
+                        .isTrue();
+                assertThat(node.state.entries().equals(history))
+                        .as(node.id + " has applied the history")
                         .isTrue();
             }
         }
-        nodes.forEach(node -> left(node.log));
+        assertThat(history.stream().map(Entry::sequence).filter(sequence -> sequence != 0))
+                .as("commands")
+                .doesNotHaveDuplicates();
+        nodes.forEach(node -> left(node.disk));
         for (Acknowledged each : acknowledged) {
             int position = (int) each.entry.index() - 1;
             if (position >= history.size() || !history.get(position).equals(each.entry)) {
