@@ -20,8 +20,17 @@ final class Copying {
     /** The question that is not answered yet, and the epoch of this site when it was asked. */
     private record Asked(NodeId node, SiteMessage question, long epoch, long atNanos) {}
 
+    private enum Stage {
+        /** Chunks are missing. */
+        PARTIAL,
+        /** The replica was given the last chunk. It ignores that one if it has abandoned the transfer meanwhile. */
+        WHOLE,
+        /** The replica has acknowledged all bytes, and will report the outcome. */
+        ACKNOWLEDGED
+    }
+
     /** A snapshot that is being copied. */
-    private record Copied(NodeId node, SnapshotInfo info, long movedNanos, boolean isWhole) {}
+    private record Copied(NodeId node, SnapshotInfo info, long movedNanos, Stage stage) {}
 
     private final LinkState state;
     private final Following following;
@@ -55,7 +64,7 @@ final class Copying {
 
     /** Returns whether a snapshot has arrived completely, and is about to replace the log. */
     boolean installs() {
-        return snapshot != null && snapshot.isWhole;
+        return snapshot != null && snapshot.stage != Stage.PARTIAL;
     }
 
     /** W7: copies nothing for a while, so that the end of the log stays as it is reported. */
@@ -90,7 +99,9 @@ final class Copying {
 
     void tick() {
         List<LinkState.Heard> sources = state.fresh(this::isSource);
-        if (snapshot != null && !snapshot.isWhole && state.now() - snapshot.movedNanos > 2 * PATIENCE_NANOS) {
+        if (snapshot != null
+                && snapshot.stage != Stage.ACKNOWLEDGED
+                && state.now() - snapshot.movedNanos > 2 * PATIENCE_NANOS) {
             snapshot = null;
         }
         if (asked != null && isInVain(asked, sources)) {
@@ -144,7 +155,7 @@ final class Copying {
         } else if (answer instanceof SiteMessage.Chunk chunk && was.question instanceof PullChunk pull) {
             if (snapshot != null) {
                 boolean isWhole = pull.offset() + chunk.data().length == snapshot.info.bytes();
-                snapshot = new Copied(from, snapshot.info, state.now(), isWhole);
+                snapshot = new Copied(from, snapshot.info, state.now(), isWhole ? Stage.WHOLE : Stage.PARTIAL);
                 state.host.install(new Message.SnapshotChunk(pull.snapshot(), pull.offset(), chunk.data()));
             }
         } else if (answer instanceof SiteMessage.Refusal refusal) {
@@ -185,7 +196,7 @@ final class Copying {
     }
 
     private void offer(NodeId from, SnapshotInfo info) {
-        snapshot = new Copied(from, info, state.now(), info.bytes() == 0);
+        snapshot = new Copied(from, info, state.now(), info.bytes() == 0 ? Stage.WHOLE : Stage.PARTIAL);
         state.host.install(new Message.SnapshotOffer(
                 state.core.epoch(),
                 info.id(),
@@ -209,10 +220,10 @@ final class Copying {
             snapshot = null;
             notBeforeNanos = state.now() + (ack.answer() == Message.SnapshotAnswer.DONE ? 0 : BLOCKED_NANOS);
         } else if (ack.position() < now.info.bytes()) {
-            snapshot = new Copied(now.node, now.info, state.now(), false);
+            snapshot = new Copied(now.node, now.info, state.now(), Stage.PARTIAL);
             ask(now.node, new PullChunk(state.nextId(), ack.id(), ack.position()));
         } else {
-            snapshot = new Copied(now.node, now.info, state.now(), true);
+            snapshot = new Copied(now.node, now.info, state.now(), Stage.ACKNOWLEDGED);
         }
     }
 }

@@ -25,6 +25,8 @@ final class SimSnapshots implements Excerpts.Files {
     SnapshotPosition copied = SnapshotPosition.NONE;
 
     long copiedMillis;
+    /** The next last chunk gets no answer, because the replica has given the transfer up after ten seconds. */
+    boolean dropsLastChunk;
 
     private final SiteWorld world;
     private final SimNode node;
@@ -137,6 +139,11 @@ final class SimSnapshots implements Excerpts.Files {
     private void received(Message.SnapshotChunk chunk) {
         SnapshotInfo info = receiving;
         if (info == null || isCompleting || !info.id().equals(chunk.id())) {
+            return;
+        }
+        if (dropsLastChunk && chunk.offset() + chunk.data().length == info.bytes()) {
+            dropsLastChunk = false;
+            receiving = null;
             return;
         }
         assertThat(chunk.offset()).isLessThanOrEqualTo(disk.partialBytes);

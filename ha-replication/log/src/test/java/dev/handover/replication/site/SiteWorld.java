@@ -33,6 +33,8 @@ final class SiteWorld {
 
     private record TakenOver(long turn, long lossSince) {}
 
+    final SimSite home = new SimSite(this, false);
+    final SimSite second = new SimSite(this, true);
     final Random random;
     final boolean hasSpare;
     final SimState empty = SimState.empty();
@@ -48,8 +50,6 @@ final class SiteWorld {
 
     private final boolean takesOver;
     private final int backlog;
-    private final SimSite home = new SimSite(this, false);
-    private final SimSite second = new SimSite(this, true);
     private final List<SimNode> nodes = new ArrayList<>();
     private final Map<NodeId, SimNode> byId = new HashMap<>();
     private final PriorityQueue<Task> tasks =
@@ -91,7 +91,8 @@ final class SiteWorld {
         nodes.forEach(node -> byId.put(node.id, node));
     }
 
-    void run() {
+    /** Starts both sites and the callers. */
+    void begin() {
         home.nodes.forEach(SimNode::start);
         pass(300);
         Configuration first = Turns.first(
@@ -102,6 +103,10 @@ final class SiteWorld {
         second.nodes.forEach(SimNode::start);
         call();
         pass(2000);
+    }
+
+    void run() {
+        begin();
         isCalm = false;
         disturbs = true;
         for (int i = 0; i < 25; i++) {
@@ -110,6 +115,11 @@ final class SiteWorld {
             pass(random.nextInt(3) == 0 ? between(0, 300) : between(300, 3000));
         }
         disturbs = false;
+        end();
+    }
+
+    /** Mends everything, and checks the outcome. */
+    void end() {
         heal();
         check();
     }
@@ -124,7 +134,7 @@ final class SiteWorld {
         tasks.add(new Task(now + millis, numbers++, task));
     }
 
-    private void pass(long millis) {
+    void pass(long millis) {
         long end = now + millis;
         while (!tasks.isEmpty() && tasks.peek().at <= end) {
             Task next = tasks.poll();
@@ -258,7 +268,7 @@ final class SiteWorld {
         reconnect();
     }
 
-    private void cutLink() {
+    void cutLink() {
         if (!isLinkCut && nodes.stream().anyMatch(node -> node.runs() && node.snapshots.isCopying())) {
             count("copies ended by a cut link");
         }
@@ -310,7 +320,7 @@ final class SiteWorld {
         node.later(0, () -> node.link.plan().thenCompose(loss -> node.link.takeOver(loss.lastIndex())));
     }
 
-    private void mend() {
+    void mend() {
         trace("mended");
         isLinkCut = false;
         isolated.clear();
