@@ -65,6 +65,10 @@ public final class Excerpts {
         if (pull.index() > commitIndex) {
             return new Refusal(pull.id(), true, "its log ends at entry " + commitIndex);
         }
+        if (report.parting() >= 0 && pull.index() > report.parting() && Turns.of(pull.epoch()) < report.turn()) {
+            // W3: the log may be compacted there, and a snapshot would replace the only copy of these entries
+            return new Refusal(pull.id(), true, "its site has taken over at entry " + report.parting());
+        }
         long first = files.firstIndex();
         List<SnapshotInfo> snapshots = files.snapshots();
         SnapshotPosition known = snapshots.stream()

@@ -22,6 +22,44 @@ class CopyingTest {
         assertThat(node.snapshots.copied.index()).isPositive();
     }
 
+    @Test
+    void shouldKeepACopyThatGoesBeyondACompactedTakeOver() {
+        takeOverWithAnOldCopy();
+        compactWithoutBacklog();
+
+        assertThatHomeKeepsItsCopy();
+    }
+
+    /** Home gives the group away, the replicas that hold its end are lost, and one that was behind takes over. */
+    private void takeOverWithAnOldCopy() {
+        world.begin();
+        SimNode behind = world.second.nodes.get(2);
+        behind.crash();
+        world.pass(2000);
+        world.home.nodes.forEach(node -> node.later(0, node.link::switchOver));
+        for (int i = 0; i < 2000 && world.home.leads(); i++) {
+            world.pass(1);
+        }
+        world.cutLink();
+        for (SimNode lost : world.second.nodes.subList(0, 2)) {
+            lost.crash();
+            lost.setDiskAside();
+        }
+        world.second.nodes.stream().filter(node -> !node.runs()).forEach(SimNode::start);
+        world.pass(5500);
+        behind.later(0, () -> behind.link.takeOver(0));
+        world.pass(1000);
+        assertThat(world.second.leads()).isTrue();
+    }
+
+    private void assertThatHomeKeepsItsCopy() {
+        world.end();
+        assertThat(world.counts).containsEntry("blocked copies", 3).containsKey("lost commands");
+        assertThat(world.second.nodes)
+                .allMatch(node ->
+                        node.disk.firstIndex() > world.home.nodes.get(0).disk.lastIndex() + 1);
+    }
+
     private void compactWithoutBacklog() {
         world.isCalm = false;
         world.pass(8000);
