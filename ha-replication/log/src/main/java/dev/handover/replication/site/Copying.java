@@ -43,6 +43,11 @@ final class Copying {
     /** The last entry is one that this site wrote and never committed, and the other site has another one. */
     private boolean fromCommitted;
 
+    /** A refusal of the last {@link Pull} cannot be due to a deposed leader that has missed the newest commits. */
+    private boolean isComparable;
+    /** W3: the other site has another history. After it has compacted its log, it cannot detect that any more. */
+    private boolean isApart;
+
     private @Nullable UUID agreed;
     private String blocked = "";
 
@@ -80,6 +85,7 @@ final class Copying {
         snapshot = null;
         agreed = null;
         blocked = "";
+        isApart = false;
         frozenUntilNanos = 0;
     }
 
@@ -116,6 +122,9 @@ final class Copying {
             long index = fromCommitted ? state.core.commitIndex() : state.core.lastIndex();
             long timestamp = following.endsWithCopy() && !fromCommitted ? state.core.lastTimestamp() : 0;
             UUID lineage = state.configuration().leader().logId();
+            Report source = sources.get(0).report();
+            isComparable = state.core.epochAt(index) < source.site().epoch()
+                    || source.copy() != null && source.copy().commitIndex() >= index;
             ask(
                     sources.get(0).node(),
                     new Pull(state.nextId(), index, state.core.epochAt(index), timestamp, lineage, agreed != null));
@@ -143,11 +152,14 @@ final class Copying {
         }
         asked = null;
         if (answer instanceof SiteMessage.Entries entries && was.question instanceof Pull pull) {
+            isApart = false;
             if (entries.entries().stream().allMatch(entry -> entry.epoch() < was.epoch) // else this site leads already
                     && accepts(entries.report(), entries.skipped())) {
                 awaitedIndex = pull.index();
                 following.append(pull.index(), pull.epoch(), entries.entries());
             }
+        } else if (answer instanceof SiteMessage.Snapshot && isApart) {
+            notBeforeNanos = state.now() + BLOCKED_NANOS;
         } else if (answer instanceof SiteMessage.Snapshot offered) {
             if (offered.info().position().epoch() < was.epoch && accepts(offered.report(), offered.skipped())) {
                 offer(from, offered.info());
@@ -181,6 +193,7 @@ final class Copying {
         agreed = null;
         fromCommitted = !fromCommitted && state.core.commitIndex() < state.core.lastIndex();
         if (!fromCommitted) { // W3
+            isApart |= isComparable;
             notBeforeNanos = state.now() + BLOCKED_NANOS;
             block("node " + from + " of the other site lacks entry " + state.core.commitIndex() + " of this replica: "
                     + refusal.reason() + ". This may be the better copy, so it is kept. Take the group over here"

@@ -30,6 +30,20 @@ class CopyingTest {
         assertThatHomeKeepsItsCopy();
     }
 
+    @Test
+    void shouldKeepABlockedCopyWhenTheOtherSiteCompactsItsLog() {
+        takeOverWithAnOldCopy();
+        world.mend();
+        world.pass(2000);
+        assertThat(world.home.nodes).noneMatch(node -> node.link.blocked().isEmpty());
+        world.cutLink();
+        compactWithoutBacklog();
+        world.second.nodes.forEach(SimNode::crash);
+        world.second.records.clear(); // as after a forced recovery, the site cannot tell where the logs part
+
+        assertThatHomeKeepsItsCopy();
+    }
+
     /** Home gives the group away, the replicas that hold its end are lost, and one that was behind takes over. */
     private void takeOverWithAnOldCopy() {
         world.begin();
