@@ -200,7 +200,10 @@ final class ReplicaSiteHost implements SiteHost {
 
     /** Notes the entries that the replica skips. Any thread. */
     void skips(List<String> entries) {
-        if (entries.size() >= skipped.size()) { // answers of the store may arrive out of order
+        Configuration now = replica.standing().configuration();
+        // Answers of the store may arrive out of order. Only the list of a following site gets shorter, and the link
+        // stores that one again if it lacks an entry.
+        if (entries.size() >= skipped.size() || now != null && now.followsOtherSite()) {
             skipped = List.copyOf(entries);
         }
     }

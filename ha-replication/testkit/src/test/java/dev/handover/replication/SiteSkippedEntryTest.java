@@ -10,11 +10,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.NodeId;
 import dev.handover.Role;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.coordination.RecordStore;
+import dev.handover.coordination.VersionedRecord;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.TestCluster.SnapshotJournal;
 import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.replication.recovery.EntrySkip;
 import dev.handover.replication.recovery.RecoveryRefusedException;
+import dev.handover.replication.recovery.SkippedEntries;
 import dev.handover.replication.storage.StorageOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -121,6 +124,23 @@ class SiteSkippedEntryTest {
         assertThat(sites.read("b1")).containsExactly("before", large, large, large, large);
         assertThat(sites.running.get("b1").log().status().snapshots().index()).isPositive();
         switchToSecond("before", large, large, large, large);
+    }
+
+    @Test
+    void shouldForgetWhatOnlyTheGivenUpHistoryHasSkipped() throws Exception {
+        SnapshotPosition applied = replica("a1").appliedState().position();
+        skipUncopiedEntry("a1");
+        sites.read("b1");
+        RecordStore records = store("b1").records();
+        String name = SkippedEntries.recordName(GROUP);
+        VersionedRecord record = records.read(name).get(30, TimeUnit.SECONDS).orElseThrow();
+        // A site that has skipped an entry during a take-over by the other one is left with such a record.
+        String more = text(record.content()) + applied.index() + "@" + applied.epoch() + "\n";
+        records.compareAndSet(name, record.version(), bytes(more)).get(30, TimeUnit.SECONDS);
+
+        fillAgain();
+
+        assertThat(sites.read("b1")).containsExactly("before");
     }
 
     /** Lets the leader stop at an entry that the other site does not have yet, skips it, and restarts the leader. */

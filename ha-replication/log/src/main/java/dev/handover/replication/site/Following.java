@@ -83,8 +83,11 @@ final class Following {
             return "the other site writes at feature level " + level + ", which this node cannot read; upgrade it, or"
                     + " raise its maxFeatureLevel";
         }
-        boolean lacksSkipped = !state.host.skipped().containsAll(skipped);
-        if (!lacksSkipped
+        List<String> own = state.host.skipped();
+        // A new log begins with the other site's list alone, because the own one may be of a history that was given up.
+        boolean begins = state.core.lastIndex() == 0 && level >= FeatureLevels.SKIPPED_ENTRIES;
+        boolean skipsOthers = !own.containsAll(skipped) || begins && !skipped.containsAll(own);
+        if (!skipsOthers
                 && level <= now.featureLevel()
                 && other.site().lineage().equals(now.leader().logId())) {
             return null;
@@ -92,7 +95,7 @@ final class Following {
         if (state.now() - updatedNanos >= AGAIN_NANOS) {
             update(
                     other,
-                    lacksSkipped
+                    skipsOthers
                             ? state.host.record("skipped", "format=1\n" + String.join("\n", skipped) + "\n")
                             : CompletableFuture.completedFuture(null));
         }
