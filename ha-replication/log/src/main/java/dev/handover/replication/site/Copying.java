@@ -20,8 +20,17 @@ final class Copying {
     /** The question that is not answered yet, and the epoch of this site when it was asked. */
     private record Asked(NodeId node, SiteMessage question, long epoch, long atNanos) {}
 
+    private enum Stage {
+        /** Chunks are missing. */
+        PARTIAL,
+        /** The replica was given the last chunk. It ignores that one if it has abandoned the transfer meanwhile. */
+        WHOLE,
+        /** The replica has acknowledged all bytes, and will report the outcome. */
+        ACKNOWLEDGED
+    }
+
     /** A snapshot that is being copied. */
-    private record Copied(NodeId node, SnapshotInfo info, long movedNanos, boolean isWhole) {}
+    private record Copied(NodeId node, SnapshotInfo info, long movedNanos, Stage stage) {}
 
     private final LinkState state;
     private final Following following;
@@ -33,6 +42,11 @@ final class Copying {
     private long awaitedIndex;
     /** The last entry is one that this site wrote and never committed, and the other site has another one. */
     private boolean fromCommitted;
+
+    /** A refusal of the last {@link Pull} cannot be due to a deposed leader that has missed the newest commits. */
+    private boolean isComparable;
+    /** W3: the other site has another history. After it has compacted its log, it cannot detect that any more. */
+    private boolean isApart;
 
     private @Nullable UUID agreed;
     private String blocked = "";
@@ -55,7 +69,7 @@ final class Copying {
 
     /** Returns whether a snapshot has arrived completely, and is about to replace the log. */
     boolean installs() {
-        return snapshot != null && snapshot.isWhole;
+        return snapshot != null && snapshot.stage != Stage.PARTIAL;
     }
 
     /** W7: copies nothing for a while, so that the end of the log stays as it is reported. */
@@ -71,6 +85,7 @@ final class Copying {
         snapshot = null;
         agreed = null;
         blocked = "";
+        isApart = false;
         frozenUntilNanos = 0;
     }
 
@@ -90,7 +105,9 @@ final class Copying {
 
     void tick() {
         List<LinkState.Heard> sources = state.fresh(this::isSource);
-        if (snapshot != null && !snapshot.isWhole && state.now() - snapshot.movedNanos > 2 * PATIENCE_NANOS) {
+        if (snapshot != null
+                && snapshot.stage != Stage.ACKNOWLEDGED
+                && state.now() - snapshot.movedNanos > 2 * PATIENCE_NANOS) {
             snapshot = null;
         }
         if (asked != null && isInVain(asked, sources)) {
@@ -105,6 +122,9 @@ final class Copying {
             long index = fromCommitted ? state.core.commitIndex() : state.core.lastIndex();
             long timestamp = following.endsWithCopy() && !fromCommitted ? state.core.lastTimestamp() : 0;
             UUID lineage = state.configuration().leader().logId();
+            Report source = sources.get(0).report();
+            isComparable = state.core.epochAt(index) < source.site().epoch()
+                    || source.copy() != null && source.copy().commitIndex() >= index;
             ask(
                     sources.get(0).node(),
                     new Pull(state.nextId(), index, state.core.epochAt(index), timestamp, lineage, agreed != null));
@@ -132,11 +152,14 @@ final class Copying {
         }
         asked = null;
         if (answer instanceof SiteMessage.Entries entries && was.question instanceof Pull pull) {
+            isApart = false;
             if (entries.entries().stream().allMatch(entry -> entry.epoch() < was.epoch) // else this site leads already
                     && accepts(entries.report(), entries.skipped())) {
                 awaitedIndex = pull.index();
                 following.append(pull.index(), pull.epoch(), entries.entries());
             }
+        } else if (answer instanceof SiteMessage.Snapshot && isApart) {
+            notBeforeNanos = state.now() + BLOCKED_NANOS;
         } else if (answer instanceof SiteMessage.Snapshot offered) {
             if (offered.info().position().epoch() < was.epoch && accepts(offered.report(), offered.skipped())) {
                 offer(from, offered.info());
@@ -144,7 +167,7 @@ final class Copying {
         } else if (answer instanceof SiteMessage.Chunk chunk && was.question instanceof PullChunk pull) {
             if (snapshot != null) {
                 boolean isWhole = pull.offset() + chunk.data().length == snapshot.info.bytes();
-                snapshot = new Copied(from, snapshot.info, state.now(), isWhole);
+                snapshot = new Copied(from, snapshot.info, state.now(), isWhole ? Stage.WHOLE : Stage.PARTIAL);
                 state.host.install(new Message.SnapshotChunk(pull.snapshot(), pull.offset(), chunk.data()));
             }
         } else if (answer instanceof SiteMessage.Refusal refusal) {
@@ -170,6 +193,7 @@ final class Copying {
         agreed = null;
         fromCommitted = !fromCommitted && state.core.commitIndex() < state.core.lastIndex();
         if (!fromCommitted) { // W3
+            isApart |= isComparable;
             notBeforeNanos = state.now() + BLOCKED_NANOS;
             block("node " + from + " of the other site lacks entry " + state.core.commitIndex() + " of this replica: "
                     + refusal.reason() + ". This may be the better copy, so it is kept. Take the group over here"
@@ -185,7 +209,7 @@ final class Copying {
     }
 
     private void offer(NodeId from, SnapshotInfo info) {
-        snapshot = new Copied(from, info, state.now(), info.bytes() == 0);
+        snapshot = new Copied(from, info, state.now(), info.bytes() == 0 ? Stage.WHOLE : Stage.PARTIAL);
         state.host.install(new Message.SnapshotOffer(
                 state.core.epoch(),
                 info.id(),
@@ -209,10 +233,10 @@ final class Copying {
             snapshot = null;
             notBeforeNanos = state.now() + (ack.answer() == Message.SnapshotAnswer.DONE ? 0 : BLOCKED_NANOS);
         } else if (ack.position() < now.info.bytes()) {
-            snapshot = new Copied(now.node, now.info, state.now(), false);
+            snapshot = new Copied(now.node, now.info, state.now(), Stage.PARTIAL);
             ask(now.node, new PullChunk(state.nextId(), ack.id(), ack.position()));
         } else {
-            snapshot = new Copied(now.node, now.info, state.now(), true);
+            snapshot = new Copied(now.node, now.info, state.now(), Stage.ACKNOWLEDGED);
         }
     }
 }
