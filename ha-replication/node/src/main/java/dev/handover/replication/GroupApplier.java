@@ -265,7 +265,7 @@ final class GroupApplier {
 
     /**
      * Throws an exception if this state has applied an entry that the other replicas skip, because it then differs from
-     * theirs.
+     * theirs. An entry from before a change of sites does not count: a take-over may have lost it.
      */
     private void checkSkipped() {
         nextSkipped = NONE;
@@ -274,7 +274,8 @@ final class GroupApplier {
             if (index > position.index()) {
                 nextSkipped = index;
                 return;
-            } else if (!sessions.hasSkipped(index, entry.getValue())) {
+            } else if (!sessions.hasSkipped(index, entry.getValue())
+                    && Turns.of(position.epoch()) <= Turns.of(entry.getValue())) {
                 throw new IllegalStateException("this replica has applied the entry at index " + index + " of epoch "
                         + entry.getValue()
                         + ", which an operator has had the group skip: its state is not that of the others. "

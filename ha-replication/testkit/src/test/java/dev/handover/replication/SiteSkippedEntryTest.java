@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.NodeId;
+import dev.handover.Repetitions;
 import dev.handover.Role;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordStore;
@@ -27,6 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,6 +91,7 @@ class SiteSkippedEntryTest {
     }
 
     @Test
+    @Tag(Repetitions.LONG)
     void shouldFillASiteAgainThatHadStoppedAtTheEntry() throws Exception {
         mayThrow = new CompletableFuture<>();
         sites.running.get("a1").log().submit(bytes("poison"));
@@ -109,6 +112,7 @@ class SiteSkippedEntryTest {
     }
 
     @Test
+    @Tag(Repetitions.LONG)
     void shouldFillASiteLaterFromASnapshotWithoutTheEntry() throws Exception {
         skipUncopiedEntry("a1");
         String large = "x".repeat(40_000);
@@ -131,16 +135,37 @@ class SiteSkippedEntryTest {
         SnapshotPosition applied = replica("a1").appliedState().position();
         skipUncopiedEntry("a1");
         sites.read("b1");
-        RecordStore records = store("b1").records();
-        String name = SkippedEntries.recordName(GROUP);
-        VersionedRecord record = records.read(name).get(30, TimeUnit.SECONDS).orElseThrow();
         // A site that has skipped an entry during a take-over by the other one is left with such a record.
-        String more = text(record.content()) + applied.index() + "@" + applied.epoch() + "\n";
-        records.compareAndSet(name, record.version(), bytes(more)).get(30, TimeUnit.SECONDS);
+        addSkipped("b1", applied.index(), applied.epoch());
 
         fillAgain();
 
         assertThat(sites.read("b1")).containsExactly("before");
+    }
+
+    @Test
+    @Tag(Repetitions.LONG)
+    void shouldIgnoreASkippedEntryThatATakeOverHasLost() throws Exception {
+        skipUncopiedEntry("a1");
+        sites.read("b1");
+        sites.crash(sites.home);
+        SnapshotPosition last = replica("b1").appliedState().position();
+        addSkipped("b1", last.index() + 1, last.epoch()); // the list is copied before its entries
+
+        sites.takeOver(sites.second);
+        sites.write("b1", "new");
+        sites.running.get("b1").log().snapshot().get(30, TimeUnit.SECONDS);
+        restart("b1");
+
+        assertThat(sites.read("b1")).containsExactly("before", "new");
+    }
+
+    private void addSkipped(String id, long index, long epoch) throws Exception {
+        RecordStore records = store(id).records();
+        String name = SkippedEntries.recordName(GROUP);
+        VersionedRecord record = records.read(name).get(30, TimeUnit.SECONDS).orElseThrow();
+        String more = text(record.content()) + index + "@" + epoch + "\n";
+        records.compareAndSet(name, record.version(), bytes(more)).get(30, TimeUnit.SECONDS);
     }
 
     /** Lets the leader stop at an entry that the other site does not have yet, skips it, and restarts the leader. */
