@@ -15,6 +15,7 @@ import dev.handover.replication.protocol.Sessions;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,10 @@ final class Commands {
         /** Returns the exception for commands while the other site leads; null otherwise. Any thread. */
         @Nullable
         HandoverException siteRefusal();
+
+        /** Returns that exception if the leader has refused a command for this reason; null otherwise. */
+        @Nullable
+        HandoverException siteRefusal(Message.Reply reply);
     }
 
     private static final int MAX_BUNCH = 1024;
@@ -405,7 +410,11 @@ final class Commands {
             }
             case SESSION_EXPIRED -> expired(submission);
             case OVERLOADED -> refused(submission, Rejection.OVERLOADED);
-            case TOO_FEW_IN_SYNC -> refused(submission, Rejection.TOO_FEW_IN_SYNC);
+            case TOO_FEW_IN_SYNC -> {
+                HandoverException elsewhere = replica.siteRefusal(reply);
+                Rejection reason = Rejection.TOO_FEW_IN_SYNC;
+                refused(submission, reason, () -> elsewhere != null ? elsewhere : exceptionFor(reason));
+            }
             case NOT_LEADER -> {
                 if (from.equals(submission.sentTo)) {
                     notUnderWay(submission);
@@ -476,6 +485,10 @@ final class Commands {
     }
 
     private void refused(Submission submission, Rejection reason) {
+        refused(submission, reason, () -> exceptionFor(reason));
+    }
+
+    private void refused(Submission submission, Rejection reason, Supplier<HandoverException> failure) {
         notUnderWay(submission);
         submission.copies = Math.max(0, submission.copies - 1);
         submission.refused(reason);
@@ -489,12 +502,12 @@ final class Commands {
             for (Submission s = session.first; s != null; ) {
                 Submission next = s.nextInSession;
                 if (s.copies == 0) {
-                    fail(s, exceptionFor(reason));
+                    fail(s, failure.get());
                 }
                 s = next;
             }
         } else {
-            fail(submission, exceptionFor(reason));
+            fail(submission, failure.get());
         }
     }
 

@@ -711,6 +711,11 @@ final class Replica
     }
 
     @Override
+    public @Nullable HandoverException siteRefusal(Message.Reply reply) {
+        return site == null ? null : site.refusal(reply);
+    }
+
+    @Override
     public void fromOtherSite(Message message) {
         received(
                 new Envelope(group, Objects.requireNonNull(core.configuration()).leader(), message));

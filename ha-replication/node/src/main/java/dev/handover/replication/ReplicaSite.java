@@ -13,6 +13,7 @@ import dev.handover.replication.site.SiteLink;
 import dev.handover.replication.site.SiteLink.Gate;
 import dev.handover.replication.site.SiteMessage;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicaSite implements SitePeers.End {
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final byte[] NOTHING = {};
+    /** The result in a refusal, because the sender of the command may not know yet that the other site leads. */
+    private static final byte[] OTHER_SITE_LEADS = {1};
 
     /** Commands of another node of this site that wait for the end of a switch. Their senders bound their number. */
     private record Held(NodeId from, Message.Forward forward) {}
@@ -125,7 +127,8 @@ final class ReplicaSite implements SitePeers.End {
             replica.reply(
                     from,
                     forward.proposals().stream()
-                            .map(command -> new Message.Reply(command.tag(), Message.Status.TOO_FEW_IN_SYNC, NOTHING))
+                            .map(command ->
+                                    new Message.Reply(command.tag(), Message.Status.TOO_FEW_IN_SYNC, OTHER_SITE_LEADS))
                             .toList());
         } else {
             return true;
@@ -137,9 +140,16 @@ final class ReplicaSite implements SitePeers.End {
     @Nullable
     NotLeaderException refusal() {
         Configuration now = replica.standing().configuration();
-        if (!yields && (now == null || !now.followsOtherSite())) {
-            return null;
-        }
+        return yields || now != null && now.followsOtherSite() ? notLeader() : null;
+    }
+
+    /** Returns that exception if a reply of this site's leader stands for it; null otherwise. */
+    @Nullable
+    NotLeaderException refusal(Message.Reply reply) {
+        return Arrays.equals(reply.result(), OTHER_SITE_LEADS) ? notLeader() : null;
+    }
+
+    private NotLeaderException notLeader() {
         NodeId leader = status.otherLeader();
         return new NotLeaderException(
                 replica.label() + " this site does not lead the group, so the command was not applied. Send it to the"
