@@ -60,10 +60,11 @@ final class PlanRecoveries {
         out.step(
                 "See the most that can be lost. This is refused until the other site has been silent for five seconds.");
         out.block("sh", shell.admin("site take-over --dry-run"));
-        out.step("Take over. Then send the clients here, unless a load balancer asks `/leader`.");
+        out.step("Take over. If it names groups that are left, run it again when the application has started. Then send"
+                + " the clients here, unless a load balancer asks for the leader.");
         out.block("sh", shell.admin("site take-over --confirm take-over"));
         out.paragraph(
-                "When the other site is back, restart its nodes. They set their logs aside in `left-1`, and follow."
+                "When the other site is back, restart its nodes. They set their logs aside in `left-N`, and follow."
                         + " When `site status` has the exit code 0 again, this gives the groups back without loss:");
         out.block("sh", shell.admin("site switch"));
     }
@@ -77,7 +78,8 @@ final class PlanRecoveries {
                             + "* in the plan of the other site. Then start"
                             + " this site with empty data directories"
                             + (facts.hasVoters() ? "" : " and an empty ZooKeeper")
-                            + ": it copies everything. If both sites are lost, add `" + SiteCommands.OTHER_SITE_WAS_LOST
+                            + ": it copies everything. If both sites are lost, recover the one that led last, and add `"
+                            + SiteCommands.OTHER_SITE_WAS_LOST
                             + "` to a command that asks for it.");
         }
     }

@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The commands for two sites. Each is run against one site, for one group or for all. */
@@ -42,6 +45,8 @@ final class SiteCommands {
     private final Map<GroupId, Configuration> stored;
     private final List<Status> replicas;
     private final Set<GroupId> groups = new TreeSet<>();
+    /** Stored groups that no running node has joined. An application may join some of its groups late. */
+    private final SortedMap<GroupId, Configuration> absent = new TreeMap<>();
 
     private SiteCommands(Arguments arguments, Output output, BufferedReader in, Nodes nodes, ConfigurationStore store)
             throws IOException, RefusedException {
@@ -53,6 +58,8 @@ final class SiteCommands {
             groups.add(GroupId.of(arguments.required("--group")));
         } else {
             nodes.members().forEach(member -> groups.addAll(member.logs().keySet()));
+            absent.putAll(Store.configurations(store, Store.answer(store.groups(), store)));
+            absent.keySet().removeAll(groups);
         }
         stored = Store.configurations(store, groups);
         List<Status> all = nodes.statuses(groups);
@@ -122,11 +129,29 @@ final class SiteCommands {
                     .with("detail", fields.get("detail")));
         }
         output.print(new Answer().with("replicas", lines));
-        return isWell ? ExitCode.DONE : ExitCode.PROBLEMS;
+        List<String> notJoined = notJoined(any -> true);
+        notJoined.forEach(output::say);
+        if (stored.values().stream()
+                        .map(Configuration::followsOtherSite)
+                        .distinct()
+                        .count()
+                > 1) {
+            output.say("This site leads only some of its groups, so a load balancer finds no site that serves all.");
+        }
+        return isWell && notJoined.isEmpty() ? ExitCode.DONE : ExitCode.PROBLEMS;
+    }
+
+    private List<String> notJoined(Predicate<Configuration> which) {
+        return absent.entrySet().stream()
+                .filter(group -> which.test(group.getValue()))
+                .map(group -> group.getKey() + ": no running node of this site has joined it yet (if it is obsolete,"
+                        + " 'ha-admin group forget' removes it)")
+                .toList();
     }
 
     private ExitCode switchOver() throws IOException, RefusedException {
-        return forEach(groups(false, "this site leads no group; run the switch on the site that leads"), group -> {
+        List<GroupId> led = groups(false, "this site leads no group; run the switch on the site that leads");
+        return forEach(led, notJoined(group -> !group.followsOtherSite()), group -> {
             Status leader = replicas.stream()
                     .filter(each ->
                             each.group().equals(group) && each.field("role").equals(Role.LEADER.name()))
@@ -141,13 +166,16 @@ final class SiteCommands {
         for (GroupId group : groups(true, "this site leads all its groups already")) {
             plans.put(group, ask(running(group), "plan"));
         }
+        List<String> notJoined = notJoined(Configuration::followsOtherSite);
         if (arguments.has("--dry-run")) {
             return forEach(
-                    plans.keySet(), group -> loss(group, "would keep", Objects.requireNonNull(plans.get(group))));
+                    plans.keySet(),
+                    notJoined,
+                    group -> loss(group, "would keep", Objects.requireNonNull(plans.get(group))));
         }
         plans.forEach((group, plan) -> output.say(loss(group, "will keep", plan).line()));
         confirm("If the other site still runs, both sites serve until they reach each other again.", "take-over");
-        return forEach(plans.keySet(), group -> {
+        return forEach(plans.keySet(), notJoined, group -> {
             String shown = Objects.requireNonNull(plans.get(group)).get("lastIndex");
             return loss(group, "leads, and has kept", ask(running(group), "take-over " + shown));
         });
@@ -172,7 +200,9 @@ final class SiteCommands {
                         + " its present log in a directory left-N.",
                 "follow");
         return forEach(
-                groups, group -> done(group, ask(running(group), "follow").get("detail")));
+                groups,
+                List.of(),
+                group -> done(group, ask(running(group), "follow").get("detail")));
     }
 
     private static Answer done(GroupId group, @Nullable String detail) {
@@ -185,7 +215,8 @@ final class SiteCommands {
                 .filter(group -> stored.get(group) != null && stored.get(group).followsOtherSite() == follows)
                 .toList();
         if (found.isEmpty()) {
-            throw new RefusedException(ifNone);
+            List<String> notJoined = notJoined(group -> group.followsOtherSite() == follows);
+            throw new RefusedException(notJoined.isEmpty() ? ifNone : String.join("; ", notJoined));
         }
         return found;
     }
@@ -214,10 +245,15 @@ final class SiteCommands {
         }
     }
 
-    /** Goes on after a failure, so that as few groups as possible stay behind. */
-    private ExitCode forEach(Iterable<GroupId> which, Request request) throws IOException, RefusedException {
+    /**
+     * Goes on after a failure, so that as few groups as possible stay behind.
+     *
+     * @param leftOut why other groups cannot be asked
+     */
+    private ExitCode forEach(Iterable<GroupId> which, List<String> leftOut, Request request)
+            throws IOException, RefusedException {
         List<Answer> done = new ArrayList<>();
-        List<String> problems = new ArrayList<>();
+        List<String> problems = new ArrayList<>(leftOut);
         boolean hasChanged = false;
         for (GroupId group : which) {
             try {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
+import dev.handover.Repetitions;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class SiteCommandsTest {
     private static final GroupId GROUP = GroupId.of("g");
+    private static final Duration LONG = Duration.ofSeconds(60);
 
     @TempDir
     Path directory;
@@ -61,6 +64,37 @@ class SiteCommandsTest {
                         .as("gets as far as the next check")
                         .containsAnyOf("node b runs", "holds nothing");
             }
+        }
+    }
+
+    @Test
+    @Tag(Repetitions.LONG)
+    void shouldNameAGroupThatNoNodeHasJoinedYet() throws Exception {
+        String[] sites = TestNodes.voters("a", "b").split(",", -1);
+        String second = sites[1];
+        try (HaNode b = TestNodes.voter("b", second, directory.resolve("b"))
+                .otherSite(sites[0])
+                .secondSite(true)
+                .start()) {
+            ReplicatedLog copy = b.join(GROUP, command -> new byte[0]);
+            try (HaNode a = TestNodes.voter("a", sites[0], directory.resolve("a"))
+                            .otherSite(second)
+                            .start();
+                    ReplicatedLog late = b.join(GroupId.of("late"), command -> new byte[0])) {
+                a.join(GROUP, command -> new byte[0]);
+                a.join(late.group(), command -> new byte[0]);
+                copy.awaitInSync(LONG).get();
+                late.awaitInSync(LONG).get();
+            }
+
+            Await.until(LONG, () -> "the silence is a problem", () -> admin(second, "status --group g")
+                    .out()
+                    .contains("not all replicas copy"));
+            Await.until(LONG, () -> "g is taken over", () -> admin(second, "site take-over --confirm take-over")
+                    .err()
+                    .matches("(?s).*g: this site leads.*late: no running node.*Repeat the command.*"));
+            assertThat(admin(second, "site take-over").err()).contains("late: no running node");
+            assertThat(admin(second, "site status").err()).contains("late: no running node");
         }
     }
 }
