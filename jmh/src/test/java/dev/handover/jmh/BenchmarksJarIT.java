@@ -1,6 +1,7 @@
 package dev.handover.jmh;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.handover.Repetitions;
 import java.io.IOException;
@@ -71,8 +72,13 @@ class BenchmarksJarIT {
     @Test
     @Tag(Repetitions.LONG)
     void shouldMeasureTwoSites(@TempDir Path directory) throws Exception {
-        assertThat(java(directory, "sites", "--rate", "500", "--seconds", "1", "--switches", "2", "--take-overs", "1"))
-                .contains("0 acknowledged commands lost", "0 lost more than was shown");
+        String probe = "unshare --net sh -c 'ip link add type veth && ip link add link veth0 type macvtap'";
+        assumeTrue(new ProcessBuilder("sh", "-c", probe).start().waitFor() == 0, "no network namespaces here");
+        String options = "sites --rate 500 --seconds 1 --cost 2 --outage 1 --switches 2 --take-overs 1";
+
+        assertThat(java(directory, options.split(" ", -1)))
+                .contains("link up", "link down", "caught up in")
+                .contains("; 0 acknowledged commands lost", "; 0 lost more than was shown");
     }
 
     private static String java(Path directory, String... arguments) throws IOException, InterruptedException {
