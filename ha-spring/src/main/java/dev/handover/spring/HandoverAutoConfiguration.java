@@ -327,6 +327,12 @@ public final class HandoverAutoConfiguration {
     }
 
     @Bean
+    SiteLiveness handoverSiteLiveness(
+            ApplicationContext context, ObjectProvider<HaNode> node, HandoverProperties properties) {
+        return new SiteLiveness(context, node, properties);
+    }
+
+    @Bean
     LeadershipPublisher handoverLeadershipPublisher(
             ApplicationContext context, ObjectProvider<ManagedLog> logs, NodeElections elections) {
         return new LeadershipPublisher(context, () -> elections.and(logs));

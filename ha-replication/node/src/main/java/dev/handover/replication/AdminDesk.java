@@ -15,6 +15,7 @@ import dev.handover.replication.transport.Envelope;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -94,7 +95,11 @@ final class AdminDesk {
 
     private static String site(Replica replica) {
         ReplicaSite site = replica.site();
-        return site == null ? "" : "\nsite=" + site.status().state().id();
+        if (site == null) {
+            return "";
+        }
+        SiteStatus status = site.status();
+        return "\nsite=" + status.state().id() + "\notherLeader=" + Objects.toString(status.otherLeader(), "");
     }
 
     private static CompletableFuture<String> changeMembers(Replica replica, String member, boolean remove) {

@@ -295,7 +295,7 @@ final class Replica
 
     @Override
     public String awaited() {
-        return board.awaited();
+        return site != null && standing().followsOtherSite() ? site.awaited() : board.awaited();
     }
 
     @Override

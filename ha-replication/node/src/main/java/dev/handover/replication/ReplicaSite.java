@@ -178,6 +178,12 @@ final class ReplicaSite implements SitePeers.End {
         return new SiteStatus(hasLeft ? State.LEFT : State.UNKNOWN, null, null, now.fault());
     }
 
+    /** Returns why this following replica does not copy, with the remedy; empty if it does. Any thread. */
+    String awaited() {
+        SiteStatus now = status;
+        return now.state() == State.FOLLOWS && now.otherLeader() != null ? "" : "This site follows: " + now.detail();
+    }
+
     /** Any thread. */
     void skips(List<String> entries) {
         host.skips(entries);

@@ -46,7 +46,7 @@ final class SiteStatuses {
                         State.FOLLOWS,
                         age,
                         null,
-                        "hears no leader of the other site. If that site is lost, run 'ha-admin site take-over'");
+                        "no leader of the other site answers. If that site is lost, run 'ha-admin site take-over'");
     }
 
     /** Returns why the copy on the following site is not current, with the remedy; empty if it is. */

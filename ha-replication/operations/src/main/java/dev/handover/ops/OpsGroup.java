@@ -1,5 +1,6 @@
 package dev.handover.ops;
 
+import dev.handover.NodeId;
 import dev.handover.Redundancy;
 import dev.handover.Role;
 import java.util.List;
@@ -94,6 +95,7 @@ public record OpsGroup(
         if (fault != null || stalled != null || leader == null || redundancy == Redundancy.Level.REFUSING) {
             return OpsLevel.BAD;
         }
-        return redundancy != Redundancy.Level.FULL || !storeReachable ? OpsLevel.WARN : OpsLevel.OK;
+        boolean isWhole = redundancy == Redundancy.Level.FULL || leader.equals(NodeId.OTHER_SITE.value());
+        return !isWhole || !storeReachable ? OpsLevel.WARN : OpsLevel.OK;
     }
 }

@@ -2,6 +2,7 @@ package dev.handover.ops;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.HandoverException;
 import dev.handover.Role;
@@ -294,8 +295,11 @@ public final class OpsHealth {
 
     private static @Nullable String notInSync(ReplicatedLog log) {
         GroupStatus status = log.status();
-        boolean member =
-                status.configuration() != null && status.configuration().isInSync(status.self());
+        Configuration now = status.configuration();
+        if (now != null && now.followsOtherSite()) { // all are learners there; the confirmation shows the state
+            return status.role() == Role.LEARNER && !now.isRemoved(status.self().node()) ? null : situation(log);
+        }
+        boolean member = now != null && now.isInSync(status.self());
         boolean follows = status.role() == Role.FOLLOWER || status.role() == Role.LEADER;
         return member && follows ? null : situation(log);
     }

@@ -281,9 +281,11 @@ final class StatusCommand {
 
     private static String problemOfCopy(List<Status> replicas) {
         return !replicas.isEmpty()
-                        && replicas.stream().allMatch(each -> each.field("site").equals("follows"))
+                        && replicas.stream()
+                                .allMatch(each -> each.field("site").equals("follows")
+                                        && !each.field("otherLeader").isEmpty())
                 ? ""
-                : "not all replicas follow the other site; 'ha-admin site status' says why";
+                : "not all replicas copy from the other site; 'ha-admin site status' says why";
     }
 
     private static String problemOfLeader(Configuration stored, List<Status> replicas, StoreDescription store) {

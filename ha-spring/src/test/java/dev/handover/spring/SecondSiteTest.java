@@ -1,0 +1,142 @@
+package dev.handover.spring;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.handover.Await;
+import dev.handover.GroupId;
+import dev.handover.NodeId;
+import dev.handover.netty.NettyTransport;
+import dev.handover.ops.OpsLevel;
+import dev.handover.ops.OpsModel;
+import dev.handover.replication.Command;
+import dev.handover.replication.HaNode;
+import dev.handover.replication.StateMachine;
+import dev.handover.replication.admin.AdminClient;
+import dev.handover.replication.protocol.Message.AdminVerb;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+/** The health of an application on a site that follows. */
+@Timeout(120)
+class SecondSiteTest {
+    private static final GroupId GROUP = GroupId.of("orders");
+    private static final NodeId B = NodeId.of("b");
+    private static final Duration LONG = Duration.ofSeconds(60);
+
+    private final int first;
+    private final int second;
+
+    @TempDir
+    Path directory;
+
+    @HandoverGroup("orders")
+    static final class Orders implements StateMachine {
+        @Override
+        public byte[] apply(Command command) {
+            return command.payload();
+        }
+    }
+
+    SecondSiteTest() throws IOException {
+        try (ServerSocket one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            first = one.getLocalPort();
+            second = other.getLocalPort();
+        }
+    }
+
+    private HaNode firstSite() {
+        HaNode node = HaNode.builder(NodeId.of("a"))
+                .voters("a=127.0.0.1:" + first)
+                .otherSite("b=127.0.0.1:" + second)
+                .transport(NettyTransport.listen("127.0.0.1", first))
+                .dataDirectory(directory.resolve("a"))
+                .start();
+        node.join(GROUP, new Orders());
+        return node;
+    }
+
+    private ApplicationContextRunner secondSite() {
+        return new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(
+                        ApplicationAvailabilityAutoConfiguration.class, HandoverAutoConfiguration.class))
+                .withBean(Orders.class)
+                .withPropertyValues(
+                        "handover.node-id=b",
+                        "handover.voters=b=127.0.0.1:" + second,
+                        "handover.other-site=a=127.0.0.1:" + first,
+                        "handover.second-site=true",
+                        "handover.data-directory=" + directory.resolve("b"));
+    }
+
+    @Test
+    void shouldBeInSyncOnlyWhileTheOtherSiteAnswers() {
+        secondSite().run(context -> {
+            HaNode node = context.getBean(HaNode.class);
+            try (OpsModel model = OpsModel.of(node)) {
+                HaNode leading = firstSite();
+                try (leading) {
+                    Await.until(LONG, () -> "in sync", () -> isInSync(model));
+                    Await.until(LONG, () -> "no warning", () -> model.snapshot().groups().stream()
+                            .anyMatch(group -> group.level() == OpsLevel.OK));
+                }
+
+                Await.until(
+                        LONG,
+                        () -> "the silence is noticed",
+                        () -> node.siteStatus(GROUP).orElseThrow().otherLeader() == null);
+                assertThat(isInSync(model)).isFalse();
+                assertThatThrownBy(() -> node.log(GROUP)
+                                .orElseThrow()
+                                .awaitInSync(Duration.ofMillis(100))
+                                .get())
+                        .hasMessageContaining("If that site is lost, run 'ha-admin site take-over'");
+            }
+        });
+    }
+
+    private static boolean isInSync(OpsModel model) throws Exception {
+        return model.health().inSync(null, -1).get(30, SECONDS).ok();
+    }
+
+    @Test
+    void shouldAskForARestartAfterGivingWay() {
+        secondSite().run(context -> {
+            ApplicationAvailability availability = context.getBean(ApplicationAvailability.class);
+            HaNode leading = firstSite();
+            try (leading;
+                    AdminClient admin = new AdminClient(
+                            NettyTransport.listen("127.0.0.1", 0),
+                            "default",
+                            Map.of(B, new InetSocketAddress("127.0.0.1", second)),
+                            LONG)) {
+                context.getBean(HaNode.class)
+                        .log(GROUP)
+                        .orElseThrow()
+                        .awaitInSync(LONG)
+                        .get();
+                assertThat(availability.getLastChangeEvent(LivenessState.class)).isNull();
+
+                admin.ask(B, GROUP, AdminVerb.SITE, "follow", LONG);
+
+                Await.until(LONG, () -> "broken", () -> availability.getLastChangeEvent(LivenessState.class) != null);
+                assertThat(availability.getLivenessState()).isEqualTo(LivenessState.BROKEN);
+            }
+        });
+    }
+}
