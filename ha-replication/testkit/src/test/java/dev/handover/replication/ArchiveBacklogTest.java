@@ -21,6 +21,7 @@ class ArchiveBacklogTest {
                 new Class<?>[] {LogStore.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "firstWithin" -> Math.max(1, (long) arguments[0] - (long) arguments[1] + 1);
+                    case "firstIndex" -> 1L;
                     case "journalPart" -> null;
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
@@ -47,6 +48,23 @@ class ArchiveBacklogTest {
         assertThat(backlog.look(true)).isEqualTo(Map.of(log, 5_000L));
         assertThat(backlog.shorten(log, 5_000)).isEqualTo(5_000);
         assertThat(backlog.look(true)).isEmpty();
+    }
+
+    @Test
+    void shouldReleaseALargeBacklogStepByStep() {
+        long step = ArchiveBacklog.STEP_BYTES;
+        long wanted = 101 + 3 * step;
+        ArchiveBacklog large = new ArchiveBacklog(100 * step);
+        large.look(true);
+        assertThat(large.shorten(log, wanted)).isEqualTo(101);
+
+        archivedTo.set(wanted);
+
+        for (int i = 1; i <= 3; i++) {
+            assertThat(large.look(true)).isEqualTo(Map.of(log, wanted));
+            assertThat(large.shorten(log, wanted)).isEqualTo(101 + i * step);
+        }
+        assertThat(large.look(true)).isEmpty();
     }
 
     @Test
