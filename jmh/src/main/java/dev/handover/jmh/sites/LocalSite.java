@@ -126,7 +126,7 @@ final class LocalSite implements Site {
         int restores = 0;
         for (Replica replica : replicas) {
             lag.add(replica.numbers.lag.getIntervalHistogram());
-            restores = Math.max(restores, replica.numbers.restores.getAndSet(0));
+            restores = Math.max(restores, replica.numbers.restores.get());
         }
         long before = cpuNanos;
         cpuNanos =

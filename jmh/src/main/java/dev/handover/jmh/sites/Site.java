@@ -14,7 +14,7 @@ interface Site {
      *
      * @param latency nanoseconds from the submission of a command until it was acknowledged
      * @param lag nanoseconds from the submission of a command until a replica of this site applied it
-     * @param restores the most snapshots that one replica has restored
+     * @param restores the most snapshots that one replica has restored since its start
      */
     record Sample(long nanos, Histogram latency, Histogram lag, long cpuNanos, int restores) implements Serializable {
         long perSecond() {

@@ -124,13 +124,11 @@ public final class SiteBenchmark {
     private static void catchUp(Site first, Site second, SlowLink link) throws Exception {
         long kept = first.diskBytes();
         first.sample();
-        second.sample();
+        int restoresBefore = second.sample().restores();
         link.cut(false);
-        int restores = 0;
         for (int i = 0; i < MAX_CATCH_UP_SECONDS; i++) {
             TimeUnit.SECONDS.sleep(1);
             Site.Sample sample = second.sample();
-            restores += sample.restores();
             if (sample.lag().getTotalCount() > 0 && sample.lag().getMaxValue() < CAUGHT_UP_NANOS) {
                 Site.Sample meanwhile = first.sample();
                 System.out.printf(
@@ -139,7 +137,7 @@ public final class SiteBenchmark {
                                 + " meanwhile %d commands/s, p99 %.1f ms%n",
                         kept >> 20,
                         TimeUnit.NANOSECONDS.toSeconds(meanwhile.nanos()),
-                        restores,
+                        sample.restores() - restoresBefore,
                         meanwhile.perSecond(),
                         meanwhile.latency().getValueAtPercentile(99) / 1e6);
                 return;
