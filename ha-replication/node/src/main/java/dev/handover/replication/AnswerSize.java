@@ -3,8 +3,8 @@ package dev.handover.replication;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Fits the answers for one node of the other site to the link. Large answers fill a fast link. On a slow one, they would
- * keep the reports behind them waiting, and arrive after their question was given up. Any thread.
+ * Fits the answers for one node of the other site to the link. Large answers fill a fast link. On a slow one, they
+ * would keep the reports behind them waiting, and arrive after their question was given up. Any thread.
  */
 final class AnswerSize {
     static final int LEAST_BYTES = 32 << 10;

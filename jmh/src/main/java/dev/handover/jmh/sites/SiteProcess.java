@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a {@link LocalSite} in a JVM and a {@link Namespace} of its own, and calls it over standard input and output. */
+/** Runs a {@link LocalSite} in its own JVM and {@link Namespace}, and calls it over standard input and output. */
 final class SiteProcess implements AutoCloseable {
     private final Process process;
     private final Path device;
