@@ -132,6 +132,8 @@ class StoppingTest {
     void shouldNotBeGivenTheLeadershipWhileItStops() throws Exception {
         List<Running> nodes = cluster.startInSync("a", "b", "c");
         nodes.get(1).node().prepareClose(LONG).get(30, TimeUnit.SECONDS);
+        // The leader gets this command after the notice that b stops.
+        nodes.get(1).log().submit(bytes("x")).get(30, TimeUnit.SECONDS);
         assertThatThrownBy(() -> nodes.get(0).log().transferTo(B).get(20, TimeUnit.SECONDS))
                 .hasMessageContaining("is stopping");
         assertThat(nodes.get(0).log().handOver().get(20, TimeUnit.SECONDS).to()).isEqualTo(NodeId.of("c"));
