@@ -398,6 +398,11 @@ public final class NettyTransport implements Transport, Expiring {
     private Running started() {
         Running now = running;
         if (now == null) {
+            synchronized (this) { // a peer can connect, and be answered, before start has returned
+                now = running;
+            }
+        }
+        if (now == null) {
             throw new IllegalStateException("the transport was not started");
         }
         return now;
