@@ -41,7 +41,7 @@ final class Cost {
         this.rate = rate;
     }
 
-    /** Lets each cluster write for about so many seconds, and prints the comparison. */
+    /** Lets each cluster write for about the given time, and prints the comparison. */
     void measure(String label, int seconds) throws IOException, InterruptedException {
         pin(Math.max(0, cpus / 2 - 1), cpus / 2);
         first.site().write(0);

@@ -54,11 +54,12 @@ final class PlanRecoveries {
         out.heading(2, OTHER_SITE);
         out.paragraph(
                 "The groups that this site leads go on. The others need a take-over, which loses the last commands."
-                        + " **If the other site still serves its clients, and only the link is down, do not take over.**");
+                        + " **If the other site still serves its clients, and only the link is down, do not"
+                        + " take over.**");
         out.step("Start the nodes of this site that do not run, and look at their copies." + PROBLEMS);
         out.block("sh", shell.admin("site status"));
-        out.step(
-                "See the most that can be lost. This is refused until the other site has been silent for five seconds.");
+        out.step("See the most that can be lost. This is refused until the other site has been silent for five"
+                + " seconds.");
         out.block("sh", shell.admin("site take-over --dry-run"));
         out.step("Take over. If it names groups that are left, run it again when the application has started. Then send"
                 + " the clients here, unless a load balancer asks for the leader.");
