@@ -27,6 +27,9 @@ final class DrilledNode implements DrillHost, Consumer<HaEvent> {
     /** Exit status of a process that was ended by SIGKILL, as shells report it. */
     private static final int KILLED = 137;
 
+    /** Longest wait for the transport before the process ends. */
+    private static final long DISCONNECT_MILLIS = 1000;
+
     private static final long MAX_LAG = 1000;
     /** A failover takes the failure time-out and some milliseconds. The rest is for slow disks and busy machines. */
     private static final int FAILOVER_TIMEOUTS = 6;
@@ -193,6 +196,23 @@ final class DrilledNode implements DrillHost, Consumer<HaEvent> {
 
     @Override
     public void exit() {
-        exit.run();
+        try {
+            disconnect();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            exit.run();
+        }
+    }
+
+    /**
+     * Closes the connections and the port, as the kernel does for a killed process. A JVM that halts keeps them open
+     * for 300 ms while it waits for threads in native code, and the other nodes would see a silent leader.
+     */
+    private void disconnect() throws InterruptedException {
+        Thread closing = new Thread(node.runtime().transport()::close, "handover-drill-exit");
+        closing.setDaemon(true);
+        closing.start();
+        closing.join(DISCONNECT_MILLIS);
     }
 }

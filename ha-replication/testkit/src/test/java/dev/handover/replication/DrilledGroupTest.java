@@ -129,8 +129,10 @@ class DrilledGroupTest {
         Drills drills = Continuity.of(nodes.get(1).node()).drills();
         Continuity.of(nodes.get(0).node()).drill(DrillKind.EXIT, GROUP);
         exited.get(20, TimeUnit.SECONDS);
-        cluster.crash("a");
 
+        TestCluster.await( // a JVM that halts does not close its sockets at once
+                "another node leads before the process is gone", () -> leads(nodes.get(1)) || leads(nodes.get(2)));
+        cluster.crash("a");
         TestCluster.await(
                 "the end is recorded",
                 () -> Continuity.of(nodes.get(1).node()).export().contains("drill ended"));
