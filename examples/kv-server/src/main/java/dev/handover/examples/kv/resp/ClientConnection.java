@@ -45,6 +45,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     private static final int MAX_UNRENDERED = 1024;
     private static final long LINGER_MILLIS = 1000;
     private static final long LINGER_WHILE_DRAINING_MILLIS = 100;
+    private static final long NEVER = Long.MIN_VALUE;
 
     private record Waiting(Request request, long deadlineNanos, long charge) {}
 
@@ -67,6 +68,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
      */
     private boolean watches;
 
+    /** Arrival of the last read or write; {@link #NEVER} if there was none, or it was referred to another node. */
+    private volatile long usedNanos = NEVER;
+
     private boolean inputEnded;
     private boolean clientEnded;
     private boolean closing;
@@ -87,8 +91,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
                 return;
             }
             Request request = server.commands().parse(line.arguments());
-            boolean late =
-                    server.isLeaving() && (request instanceof Request.Mutate || request instanceof Request.Query);
+            boolean usesData = request instanceof Request.Mutate || request instanceof Request.Query;
+            boolean late = usesData && server.isLeaving();
+            if (usesData) {
+                usedNanos = late ? NEVER : System.nanoTime();
+            }
             enqueue(
                     late
                             ? Request.Immediate.of(Failures.tryAgain(
@@ -161,6 +168,15 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     /** Returns whether no command is waiting or in progress. */
     boolean isIdle() {
         return run.isEmpty() && queue.isEmpty() && replies.isEmpty();
+    }
+
+    /**
+     * Returns whether the client has read or written since that time, and has not been referred to another node. Any
+     * thread may call this.
+     */
+    boolean isBusySince(long nanos) {
+        long used = usedNanos;
+        return used != NEVER && used - nanos >= 0;
     }
 
     /** Answers commands whose time is over. Called at regular intervals. */

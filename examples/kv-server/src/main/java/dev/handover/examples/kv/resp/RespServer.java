@@ -57,6 +57,9 @@ public final class RespServer implements AutoCloseable {
     /** Time during which a stopping server still answers clients that are about to send a command. */
     private static final long LEAVE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** A client that was served within this time before the stop is expected to send another command. */
+    private static final long BUSY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private static final Duration LISTENER_END = Duration.ofSeconds(2);
 
     private final ReplicatedLog log;
@@ -124,16 +127,23 @@ public final class RespServer implements AutoCloseable {
 
     /**
      * Stops accepting connections and new commands, and answers the commands that have arrived. A client that sends
-     * another command within 100 ms gets an error that refers it to another node. Without that, a busy client could
-     * lose a command when its connection is closed. Each connection is then closed after its last answer.
+     * another command gets an error that refers it to another node. Without that, a busy client could lose a command
+     * when its connection is closed. The server waits 100 ms for such commands. If a client has just been served and
+     * has not got that error yet, it waits up to three quarters of the timeout. Each connection is then closed after
+     * its last answer.
      *
      * @return whether everything was answered in time
      */
     public boolean drain(Duration timeout) throws InterruptedException {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        long begun = System.nanoTime();
+        long deadline = begun + timeout.toNanos();
         stopListening(timeout);
         leaving = true;
         awaitNoConnection(System.nanoTime() + Math.min(LEAVE_NANOS, timeout.toNanos() / 2));
+        while (System.nanoTime() - begun < timeout.toNanos() / 4 * 3
+                && connections.values().stream().anyMatch(client -> client.isBusySince(begun - BUSY_NANOS))) {
+            awaitNoConnection(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS));
+        }
         draining = true;
         connections.values().forEach(ClientConnection::drain);
         return awaitNoConnection(deadline);

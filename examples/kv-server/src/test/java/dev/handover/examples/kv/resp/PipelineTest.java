@@ -14,6 +14,8 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
@@ -239,6 +241,29 @@ class PipelineTest extends RespServerFixture {
             assertThat(client.untilClosed()).containsExactly("+OK");
             assertThat(idle.untilClosed()).isEmpty();
             assertThat(server.drain(Duration.ofSeconds(5))).isTrue();
+        }
+    }
+
+    @Test
+    void shouldReferABusyClientToAnotherNodeEvenIfItsLastAnswerCameLate() throws Exception {
+        log.hold();
+        try (RawClient client = client();
+                RawClient idle = client()) {
+            assertThat(idle.call("PING")).isEqualTo("+PONG");
+            client.send(RawClient.command("INCR", "n"));
+            await(() -> log.heldBack() == 1);
+            FutureTask<Boolean> drained = new FutureTask<>(() -> server.drain(Duration.ofSeconds(20)));
+            new Thread(drained, "drain").start();
+            await(server::isLeaving);
+            long since = System.nanoTime();
+            await(() -> System.nanoTime() - since > TimeUnit.MILLISECONDS.toNanos(300)); // longer than for idle clients
+            log.release();
+
+            assertThat(client.reply()).isEqualTo(":1");
+            assertThat(client.call("INCR", "n")).startsWith("-TRYAGAIN this server is stopping");
+            assertThat(drained.get(10, TimeUnit.SECONDS))
+                    .as("it waits no longer for either client")
+                    .isTrue();
         }
     }
 
