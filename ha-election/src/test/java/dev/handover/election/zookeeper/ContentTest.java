@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Configuration;
+import dev.handover.FewerTries;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Repetitions;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.Member;
 import java.nio.charset.StandardCharsets;
@@ -21,8 +23,10 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -149,6 +153,8 @@ class ContentTest {
     }
 
     @Property(tries = 5000)
+    @Tag(Repetitions.TAG)
+    @AddLifecycleHook(FewerTries.class)
     void shouldGiveAValueOrATypedErrorForMutatedBytes(
             @ForAll("configurations") Configuration configuration,
             @ForAll("members") Member member,

@@ -37,8 +37,8 @@ class TestKitTest {
                 .should()
                 .onlyDependOnClassesThat(available)
                 .check(new ClassFileImporter()
-                        .withImportOption(
-                                location -> location.matches(Pattern.compile(".*/(testkit/|InMemory|TestNodes)\\S*")))
+                        .withImportOption(location ->
+                                location.matches(Pattern.compile(".*/(handover/testkit/|InMemory|TestNodes)\\S*")))
                         .importPackages("dev.handover"));
     }
 }

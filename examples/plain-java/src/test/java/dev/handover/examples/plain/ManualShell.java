@@ -37,6 +37,7 @@ final class ManualShell implements AutoCloseable {
         assertThat(maven.toFile().setExecutable(true)).isTrue();
         ProcessBuilder bash = new ProcessBuilder("bash").directory(directory.toFile());
         bash.environment().merge("PATH", bin.toString(), (path, first) -> first + ":" + path);
+        bash.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"); // half the processor time
         shell = bash.redirectErrorStream(true).start();
         input = shell.outputWriter(StandardCharsets.UTF_8);
         output = shell.inputReader(StandardCharsets.UTF_8);

@@ -66,6 +66,7 @@ class TeaShopIT {
                 .redirectError(directory.resolve("shell.log").toFile());
         String tools = Path.of(System.getProperty("java.home"), "bin").toString();
         bash.environment().merge("PATH", tools, (path, first) -> first + File.pathSeparator + path);
+        bash.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"); // half the processor time
         Process shell = bash.start();
         try {
             boolean ended = shell.waitFor(180, TimeUnit.SECONDS);
