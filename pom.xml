@@ -75,9 +75,9 @@
     <handover.test.processors>8</handover.test.processors>
     <!-- JVMs that run unit tests side by side: more than one where they mostly wait. -->
     <handover.test.jvms>1</handover.test.jvms>
-    <!-- Tags of the tests that run, and whether they repeat everything; see the profiles long and mutation. -->
+    <!-- Tags of the tests that run, and whether they repeat everything; see the profiles extended, long and mutation. -->
     <handover.test.groups/>
-    <handover.test.excluded>long,mutation</handover.test.excluded>
+    <handover.test.excluded>extended,long,mutation</handover.test.excluded>
     <handover.test.long>false</handover.test.long>
     <!-- See the profile checks. -->
     <spotless.check.skip>true</spotless.check.skip>
@@ -546,6 +546,7 @@
                 <compilerArgs combine.self="override">
                   <arg>-parameters</arg>
                   <arg>-Xlint:all,-processing,-classfile</arg>
+                  <arg>-Xdoclint:all/protected,-missing</arg> <!-- the checks of the tool javadoc, without another JVM -->
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <!-- Concatenation without invokedynamic: what a take-over runs for the first time must not stop to generate code. -->
@@ -582,22 +583,16 @@
             </plugin>
           </plugins>
         </pluginManagement>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-javadoc-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>check-javadoc</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>javadoc-no-fork</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
       </build>
+    </profile>
+    <!-- mvn verify -Pextended: slow tests of features that the ordinary build also tests; see Repetitions. -->
+    <profile>
+      <id>extended</id>
+      <properties>
+        <handover.test.groups>extended</handover.test.groups>
+        <handover.test.excluded>long,mutation</handover.test.excluded>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
     </profile>
     <!-- mvn verify -Plong: repetitions and long runs of what the ordinary build tests more briefly; see Repetitions. -->
     <profile>
@@ -607,7 +602,6 @@
         <handover.test.excluded/>
         <handover.test.long>true</handover.test.long>
         <spotless.check.skip>true</spotless.check.skip>
-        <maven.javadoc.skip>true</maven.javadoc.skip>
         <handover.test.processors>-1</handover.test.processors> <!-- some of these tests measure milliseconds -->
       </properties>
     </profile>

@@ -13,6 +13,9 @@
   <name>Handover compatibility</name>
   <description>Tests that what was written against the last release, and what it stored, still works.</description>
 
+  <properties>
+    <handover.test.jvms>2</handover.test.jvms> <!-- this module is built last, and has both processors -->
+  </properties>
 
   <dependencies>
     <dependency>

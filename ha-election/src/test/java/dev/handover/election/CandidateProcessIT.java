@@ -122,6 +122,7 @@ class CandidateProcessIT {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldWaitForTheSessionsEndWhenThatIsNotSwitchedOn() throws Exception {
         LeaderElection b = ensemble.start(LeaderElection.builder(ensemble.client(), "/jobs/billing")
                 .candidate("b")

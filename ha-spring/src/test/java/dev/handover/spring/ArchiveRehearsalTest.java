@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Configuration;
 import dev.handover.GroupId;
+import dev.handover.Repetitions;
 import dev.handover.archive.ArchiveStatus;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.election.LeaderElection;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -85,6 +87,7 @@ class ArchiveRehearsalTest {
 
     @Test
     @Timeout(120)
+    @Tag(Repetitions.EXTENDED)
     void shouldAskTheVotersWhatWouldBeLost(CapturedOutput output) throws Exception {
         Path archive = Files.createDirectory(directory.resolve("archive"));
         int port;

@@ -2,12 +2,14 @@ package dev.handover.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Repetitions;
 import dev.handover.election.LeaderElection;
 import dev.handover.guard.Guard;
 import dev.handover.guard.GuardRegistry;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -258,6 +260,7 @@ class PropertiesCheckTest {
                 "handover.guards.inventory.retry.max-attempts=off",
                 "handover.stop-delay=0"
             })
+    @Tag(Repetitions.EXTENDED)
     void shouldTakeWhatCanOnlyMeanTheDefault(String property) {
         node().withBean("orderBook", StateMachinesTest.OrderBook.class)
                 .withPropertyValues(property)

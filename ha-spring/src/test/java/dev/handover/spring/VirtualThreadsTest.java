@@ -3,6 +3,7 @@ package dev.handover.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.handover.Repetitions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,12 +15,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Virtual threads that wait for Handover give their carriers back. On the newest JVM that is found, since the build's may have none. */
 @Timeout(300)
+@Tag(Repetitions.EXTENDED)
 class VirtualThreadsTest {
     private static final int FIRST_WITH_VIRTUAL_THREADS = 21;
     private static final Path INSTALLED = Path.of("/usr/lib/jvm");

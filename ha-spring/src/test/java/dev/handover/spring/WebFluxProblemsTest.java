@@ -2,6 +2,8 @@ package dev.handover.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Repetitions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
@@ -21,6 +23,7 @@ import org.springframework.security.web.server.SecurityWebFilterChain;
 import reactor.core.publisher.Mono;
 
 /** {@link WebFluxProblems} behind Spring Security. */
+@Tag(Repetitions.EXTENDED)
 class WebFluxProblemsTest extends ProblemContract {
     WebFluxProblemsTest() {
         super(WebApplicationType.REACTIVE, Application.class);

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(240)
 @ParameterizedClass
 @MethodSource("dev.handover.compatibility.Release#all")
+@Tag("extended")
 class SpareUpgradeTest {
     private static final GroupId GROUP = GroupId.of("numbers");
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -3,6 +3,7 @@ package dev.handover.election.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Repetitions;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +75,7 @@ class DevelopmentZooKeeperTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldKeepPortAndDataOverRestarts() throws Exception {
         Path data = directory();
         String address = DevelopmentZooKeeper.start(data);
@@ -117,6 +120,7 @@ class DevelopmentZooKeeperTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldSayWhyItDoesNotStart() throws Exception {
         Path data = directory();
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {

@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.handover.FreePort;
 import dev.handover.GroupId;
+import dev.handover.Repetitions;
 import dev.handover.coordination.Reachability;
 import dev.handover.election.LeaderElection;
 import dev.handover.leadership.Leadership;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,6 +107,7 @@ class QuietClientTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldLetAnElectionWaitForZooKeeperQuietly() throws Exception {
         try (LeaderElection election = LeaderElection.builder("127.0.0.1:" + port, "/jobs/billing")
                         .candidate("a")

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Expiring;
 import dev.handover.NodeId;
+import dev.handover.Repetitions;
 import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.Reachability;
 import dev.handover.election.LeaderElection;
@@ -34,6 +35,7 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -180,6 +182,7 @@ class ZooKeeperTlsTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldSayWhatDoesNotFit() throws Exception {
         Path data = directory.resolve("plain");
         try (EmbeddedZooKeeper plain =

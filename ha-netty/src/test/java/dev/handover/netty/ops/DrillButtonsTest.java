@@ -12,6 +12,7 @@ import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
+import dev.handover.Repetitions;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.DrillKind;
 import dev.handover.continuity.DrillOptions;
@@ -30,12 +31,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Somebody does drills on a phone, in the dark. */
 @Timeout(120)
+@Tag(Repetitions.EXTENDED)
 class DrillButtonsTest {
     private static final String TOKEN = "0123456789abcdef";
     private static final Path CHROMIUM = Path.of("/usr/bin/chromium");

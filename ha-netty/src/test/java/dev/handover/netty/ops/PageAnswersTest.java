@@ -14,6 +14,7 @@ import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.handover.Repetitions;
 import dev.handover.ops.OpsAction;
 import dev.handover.ops.OpsItem;
 import dev.handover.ops.OpsLevel;
@@ -35,11 +36,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What the operations page says when something else than the node answers an action: a login, a proxy, or nobody. */
 @Timeout(120)
+@Tag(Repetitions.EXTENDED)
 class PageAnswersTest {
     private static final Path CHROMIUM = Path.of("/usr/bin/chromium");
     private static final String HOSTILE = "<img src=x onerror=alert(1)>&amp;" + "x".repeat(200);

@@ -11,6 +11,7 @@ import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import dev.handover.GroupId;
+import dev.handover.Repetitions;
 import dev.handover.guard.Guard;
 import dev.handover.replication.MailMachine;
 import dev.handover.replication.ReplicatedLog;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +40,7 @@ class SharedStatePageTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldShowNamesAsTextOnAPhone(@TempDir Path directory) throws Exception {
         assumeTrue(Files.isExecutable(CHROMIUM), CHROMIUM + " is not there: apt-get install chromium");
         try (TwoNodes nodes = new TwoNodes(directory);

@@ -2,6 +2,7 @@ package dev.handover.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Repetitions;
 import dev.handover.Role;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Drills;
@@ -11,6 +12,7 @@ import dev.handover.replication.TestCluster.Running;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -43,6 +45,7 @@ class AutomaticActionsTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldNotTransferToAPreferredLeaderButDrainAndFailOver() throws Exception {
         Running a = start(cluster, "a", 0);
         start(other, "a", 0);

@@ -12,6 +12,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.handover.GroupId;
 import dev.handover.NotLeaderException;
+import dev.handover.Repetitions;
 import dev.handover.Role;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.event.HaEvent;
@@ -27,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
@@ -138,6 +140,7 @@ class StoreWatchTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldTellCallersThatTheStoreKeepsTheGroupWithoutALeader() throws Exception {
         Running b = cluster.startInSync("a", "b").get(1);
         cluster.store.reachable(false);

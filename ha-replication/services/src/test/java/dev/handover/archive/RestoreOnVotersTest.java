@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Repetitions;
 import dev.handover.archive.rehearsal.Rehearsal;
 import dev.handover.archive.rehearsal.RehearsalReport;
 import dev.handover.continuity.Continuity;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +56,7 @@ class RestoreOnVotersTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldRehearseARestoreAndCarryItOutWhenAllCopiesAreLost() throws Exception {
         Consumer<HaNode.Builder> archived = builder -> builder.archive(
                         ArchiveSettings.of(archive).withInterval(Duration.ofMillis(100)))

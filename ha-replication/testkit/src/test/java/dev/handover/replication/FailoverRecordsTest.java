@@ -123,6 +123,7 @@ class FailoverRecordsTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     @Tag(Repetitions.TAG)
+    @Tag(Repetitions.EXTENDED)
     void shouldRecordEachFailoverOnceWhoeverIsKilledMeanwhile(int size) throws Exception {
         int rounds = Integer.getInteger("continuity.rounds", Repetitions.of(10, 30));
         long seed = Long.getLong("continuity.seed", System.nanoTime());

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Repetitions;
 import dev.handover.Role;
 import dev.handover.continuity.ClockCheck;
 import dev.handover.continuity.Clue;
@@ -33,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -157,6 +159,7 @@ class OperatedVotersTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldRecordAnOutageOfTheVotersWithItsCause() throws Exception {
         nodes = new VotingNodes(directory);
         nodes.startVoters(builder -> {});
@@ -212,6 +215,7 @@ class OperatedVotersTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldNameTheNodeWhoseClockIsWrong() throws Exception {
         nodes = new VotingNodes(directory);
         nodes.startVoters(builder -> {});

@@ -8,6 +8,7 @@ import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.NodeId;
+import dev.handover.Repetitions;
 import dev.handover.Role;
 import dev.handover.replication.TestCluster.Running;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -139,6 +141,7 @@ class ReadyReplicaTest {
 
     /** A state that takes longer to restore than a command may take. */
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldLoseNoRequestInARollingRestartThatWaitsForReadiness() throws Exception {
         cluster.settings =
                 builder -> builder.commandTimeout(Duration.ofSeconds(2)).sessionTimeout(Duration.ofMinutes(1));

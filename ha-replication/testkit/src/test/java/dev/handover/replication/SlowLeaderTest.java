@@ -133,6 +133,7 @@ class SlowLeaderTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldGiveAPreferredLeaderNothingBackUntilItHasBeenWellForAWhile() throws Exception {
         Duration timeout = Duration.ofMillis(400); // a preferred node gets the leadership after ten of them
         Running a = start("a", builder -> builder.failureTimeout(timeout).priority(5));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Configuration;
 import dev.handover.NodeId;
+import dev.handover.Repetitions;
 import dev.handover.ReplicaId;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Running;
@@ -22,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -242,6 +244,7 @@ class SlowReplicaTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldLetWhoIsRemovedAgainAndAgainWaitLongerEachTime() throws Exception {
         List<Running> nodes = three();
         Running a = nodes.get(0);

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Configuration;
 import dev.handover.NodeId;
+import dev.handover.Repetitions;
 import dev.handover.ReplicaId;
 import dev.handover.Role;
 import dev.handover.coordination.ConfigurationStore;
@@ -35,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -189,6 +191,7 @@ class SpareReplicaTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldFollowTheSettingThroughRollingRestarts() throws Exception {
         cluster.settings = builder -> builder.maxFeatureLevel(FeatureLevels.NEWEST); // keeps the way back
         get(cluster.startInSync("a", "b", "c").get(0).log().submit(bytes("x")));

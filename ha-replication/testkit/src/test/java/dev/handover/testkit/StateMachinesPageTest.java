@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.NodeId;
 import dev.handover.ProjectFiles;
+import dev.handover.Repetitions;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.InMemoryConfigurationStore;
 import dev.handover.replication.InMemoryNetwork;
@@ -21,6 +22,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +37,7 @@ class StateMachinesPageTest {
     Path directory;
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldCompileAndRunTheCodeOfThePage() throws Exception {
         List<String> arguments = new ArrayList<>();
         String classPath = directory + File.pathSeparator + System.getProperty("java.class.path");

@@ -45,6 +45,7 @@ class ManyGroupsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Timeout(180)
+    @Tag(Repetitions.EXTENDED)
     void allGroupsOfADeadNodeAreTakenOver(boolean voters) throws Exception {
         TakeOverOfMany.Figures figures = TakeOverOfMany.measure(
                 24, StorageOptions.defaults().withSegmentBytes(64 << 10).withReserveBytes(0), voters);

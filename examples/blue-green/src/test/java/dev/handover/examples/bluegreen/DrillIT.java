@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(180)
 class DrillIT {
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldSwitchAndBeTakenBackWithoutAFailedRequest() throws Exception {
         List<String> lines =
                 run("--switches", "2", "--roll-back", "2", "--clients", "32", "--bake-ms", "1000", "--warm-ms", "1500");

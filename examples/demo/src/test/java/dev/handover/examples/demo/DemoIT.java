@@ -88,6 +88,7 @@ class DemoIT {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldLeaveNothingBehindWhenItIsInterrupted() throws Exception {
         Process demo = demo("--rounds", "1000", "--writers", "2", "--plain");
         awaitOutput(demo, "leader ");
@@ -104,6 +105,7 @@ class DemoIT {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldTakeItsServersAlongWhenItIsKilled() throws Exception {
         Process demo = demo("--rounds", "1000", "--writers", "0", "--plain");
         awaitOutput(demo, "leader ");

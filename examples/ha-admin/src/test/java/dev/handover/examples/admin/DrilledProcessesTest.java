@@ -84,6 +84,7 @@ class DrilledProcessesTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldSurviveTheEndAndTheIsolationOfItsLeader() throws Exception {
         office.awaitDraws();
         String leader = leader();

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node in a process of its own leaks memory, under each of the usual collectors. */
 @Timeout(120)
+@Tag(Repetitions.EXTENDED)
 class HeapRiskTest {
     @TempDir
     Path directory;

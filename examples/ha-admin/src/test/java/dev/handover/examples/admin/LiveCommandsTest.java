@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Repetitions;
 import dev.handover.ReplicaFaultedException;
 import dev.handover.Role;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
@@ -24,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -204,6 +206,7 @@ class LiveCommandsTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldShowThatANodeWasRemoved() throws Exception {
         assertThat(admin("member", "remove", "--group", "g", "--node", "b").code())
                 .isEqualTo(Admin.OK);

@@ -52,6 +52,7 @@ class PlanRecoveriesTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldRestoreALostClusterOfOneNode() throws Exception {
         restoreWholeCluster(List.of("a"), "orders");
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Repetitions;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
@@ -19,6 +20,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,6 +76,7 @@ class StatusCommandTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldFindNoProblemWhenAnotherNodeHasTakenOver() throws Exception {
         try (NodeProcess a = node("a", "g");
                 NodeProcess b = node("b", "g")) {
@@ -87,6 +90,7 @@ class StatusCommandTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldSayThatZooKeeperIsBehindItsNodes() throws Exception {
         try (NodeProcess a = node("a", "g");
                 ConfigurationStore store = ZooKeeperConfigurationStore.connect(zooKeeper.connectString())) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
+import dev.handover.Repetitions;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStatus;
 import dev.handover.archive.ArchiveStores;
@@ -18,6 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,6 +101,7 @@ class VoterCommandsTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldReportMissingVotersAndSayWhatIsWrongWithoutMost() throws Exception {
         voters = TestNodes.voters("a", "b", "c");
         for (String name : new String[] {"b", "c"}) {

@@ -90,6 +90,7 @@ class KvClusterIT {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldOnlyPauseAClientOfASurvivorWhenTheLeaderDies() throws Exception {
         try (KvCluster cluster = KvCluster.in(directory).nodes(3).start()) {
             KvNode leader = cluster.leader();
@@ -127,6 +128,7 @@ class KvClusterIT {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldFailNoCommandWhenNodesAreStoppedInOrder() throws Exception {
         try (KvCluster cluster = KvCluster.in(directory).nodes(3).start()) {
             KvNode leader = cluster.leader();
@@ -181,6 +183,7 @@ class KvClusterIT {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldReplicateTheLongestValues() throws IOException {
         byte[] one = new byte[KvStateMachine.MAX_VALUE_BYTES];
         byte[] two = new byte[KvStateMachine.MAX_VALUE_BYTES];

@@ -2,6 +2,7 @@ package dev.handover.examples.plain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Repetitions;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -17,6 +18,7 @@ import java.util.jar.Manifest;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +40,7 @@ class ReadmeSnippetTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldSurviveAKillOfEachInstance(@TempDir Path directory) throws Exception {
         makeJar(directory.resolve(JAR));
         try (ManualShell shell = new ManualShell(directory, "exit 0")) {

@@ -32,6 +32,7 @@ class ExplorerTest {
 
     @Test
     @Timeout(600)
+    @Tag(Repetitions.EXTENDED)
     void shouldFindAMutation() throws Exception {
         assertThat(hunt("r4-not-durable", "pair", 20_000)).contains("I5:");
     }
@@ -58,6 +59,7 @@ class ExplorerTest {
     /** Two states are taken for one if their dumps are equal: then they have to do the same, whatever happens next. */
     @Test
     @Timeout(600)
+    @Tag(Repetitions.EXTENDED)
     void shouldTakeOnlyStatesThatBehaveAlikeForOne() {
         for (Scenario scenario : Scenario.ALL) {
             Explorer explorer = new Explorer(scenario, Integer.MAX_VALUE, 6_000, 1e6, true);

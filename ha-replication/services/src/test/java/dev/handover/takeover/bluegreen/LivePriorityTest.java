@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Repetitions;
 import dev.handover.event.HaEvent.SwitchStep;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -60,6 +62,7 @@ class LivePriorityTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldBeLedByTheLiveColourThoughTheOtherHasTheHigherPriority() throws Exception {
         start("b1", 9);
         start("g1", 0);

@@ -100,6 +100,7 @@ class SwitchCoreModelTest {
 
     @Test
     @Tag(Repetitions.TAG)
+    @Tag(Repetitions.EXTENDED)
     void shouldEndWellWhateverDiesWhenever() {
         Set<String> known = new HashSet<>();
         Deque<World> open = new ArrayDeque<>();

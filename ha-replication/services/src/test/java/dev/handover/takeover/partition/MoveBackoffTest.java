@@ -3,6 +3,7 @@ package dev.handover.takeover.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.NodeId;
+import dev.handover.Repetitions;
 import dev.handover.takeover.partition.PartitionHost.Presence;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two instances that were told different things must not give a partition to and fro for ever. */
@@ -63,6 +65,7 @@ class MoveBackoffTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldMoveEverMoreSeldomWhateverWeightsTheyWereTold() {
         for (int seed = 0; seed < 40; seed++) {
             Random random = new Random(seed);

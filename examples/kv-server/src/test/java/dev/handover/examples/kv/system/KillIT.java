@@ -52,6 +52,7 @@ class KillIT extends SystemTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldLetTheSurvivorOfTwoGoOnAlone() {
         play(nodes(2), (cluster, load) -> {
             KvNode leader = cluster.leader();

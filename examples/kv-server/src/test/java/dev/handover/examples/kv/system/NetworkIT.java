@@ -53,6 +53,7 @@ class NetworkIT extends SystemTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldHaveOneLeaderWhenTheLeaderSeesOnlyZooKeeper() {
         play(nodes(3).placement(network), (cluster, load) -> {
             KvNode leader = cluster.leader();

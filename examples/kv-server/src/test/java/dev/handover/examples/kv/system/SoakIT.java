@@ -43,6 +43,7 @@ class SoakIT {
 
     @Test
     @Tag(Repetitions.TAG)
+    @Tag(Repetitions.EXTENDED)
     void shouldLoseNothingWithThreeNodesWhateverHappens() {
         soak(3);
     }

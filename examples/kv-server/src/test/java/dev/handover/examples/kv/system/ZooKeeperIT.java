@@ -41,6 +41,7 @@ class ZooKeeperIT extends SystemTest {
     }
 
     @Test
+    @Tag(Repetitions.EXTENDED)
     void shouldFailFastWhenTheLeaderDiesWhileZooKeeperIsAway() throws Exception {
         play((cluster, load) -> {
             long from = System.nanoTime();
