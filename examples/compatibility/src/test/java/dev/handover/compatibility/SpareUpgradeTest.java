@@ -73,8 +73,9 @@ class SpareUpgradeTest {
         today("b", 1);
         Instance older = older("c");
         older.submit(Numbers.command(0)).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-        assertThat(configuration().inSync()).hasSize(3);
-        assertThat(configuration().spare()).isZero();
+        // The first command loads classes, and a commit that waits 100 ms for a follower removes it for a while.
+        Configuration whole = await(configuration -> configuration.inSync().size() == 3);
+        assertThat(whole.spare()).isZero();
 
         running.remove("c").close();
         today("c", 1);
@@ -115,12 +116,14 @@ class SpareUpgradeTest {
                 .configuration();
     }
 
-    private void await(Predicate<Configuration> condition) throws Exception {
+    private Configuration await(Predicate<Configuration> condition) throws Exception {
         long deadline = System.nanoTime() + LIMIT.toNanos();
-        while (!condition.test(configuration())) {
-            assertThat(System.nanoTime() - deadline)
-                    .as("still %s", configuration())
-                    .isNegative();
+        while (true) {
+            Configuration present = configuration();
+            if (condition.test(present)) {
+                return present;
+            }
+            assertThat(System.nanoTime() - deadline).as("still %s", present).isNegative();
             Thread.sleep(5);
         }
     }
