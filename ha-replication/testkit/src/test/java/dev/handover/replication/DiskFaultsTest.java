@@ -388,7 +388,7 @@ class DiskFaultsTest {
         allAnswered();
         assertThat(disk("a").waiting()).isPositive();
         assertThat(inSync(b)).containsExactly(b.log().status().self()); // it was the sick one, and is out
-        assertThat(a.log().status().role()).isNotEqualTo(Role.LEADER);
+        TestCluster.await("a learns it", () -> a.log().status().role() != Role.LEADER); // b may serve before that
         submit(b, 10);
         disk("a").letGo();
         a.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
