@@ -201,6 +201,9 @@ class ReadyReplicaTest {
             awaitQuietly(blocks);
             return answer;
         });
+        await(
+                "the first command is applied",
+                () -> nodes.get(0).journal().commands.size() == 1);
         CompletableFuture<byte[]> next = nodes.get(1).log().submit(bytes("y"));
         await("b leads", () -> leads(nodes.get(1)));
         assertThat(text(next.get(10, TimeUnit.SECONDS))).isEqualTo("2");
