@@ -1,16 +1,12 @@
 package dev.handover;
 
 /**
- * How much a test does of the same kind: little in the ordinary build, everything with {@code mvn verify -Plong}. A test
- * that asks has the tag {@value #TAG}, so that the profile runs it, too. What only the profile runs has the tag {@value
- * #LONG}.
- *
- * <p>A test with the tag {@value #EXTENDED} runs with {@code mvn verify -Pextended}, and not in the ordinary build.
+ * How often a test repeats something: a few times in its own tier, and fully with {@code mvn verify -Plong}. A test that
+ * calls {@link #of} has the tag {@value #TAG}, so that it runs in both.
  */
 public final class Repetitions {
+
     public static final String TAG = "repeated";
-    public static final String LONG = "long";
-    public static final String EXTENDED = "extended";
 
     private Repetitions() {}
 

@@ -5,7 +5,7 @@ import static dev.handover.election.LeaderElectionTest.awaitLeading;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Registration;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.election.zookeeper.Await;
 import dev.handover.leadership.Leadership;
 import java.net.InetSocketAddress;
@@ -72,7 +72,7 @@ class CandidateProcessIT {
 
     /** In the profile {@code long} only, where nothing else takes the processors. */
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldTakeOverInMilliseconds() throws Exception {
         LeaderElection b = survivor();
         long[] tookMillis = new long[ROUNDS];
@@ -122,7 +122,6 @@ class CandidateProcessIT {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
     void shouldWaitForTheSessionsEndWhenThatIsNotSwitchedOn() throws Exception {
         LeaderElection b = ensemble.start(LeaderElection.builder(ensemble.client(), "/jobs/billing")
                 .candidate("b")

@@ -2,7 +2,6 @@ package dev.handover.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Repetitions;
 import dev.handover.election.zookeeper.Await;
 import dev.handover.election.zookeeper.ServerProcess;
 import dev.handover.election.zookeeper.TcpProxy;
@@ -26,7 +25,6 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,7 +98,6 @@ class ServersLostIT {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
     void shouldHaveOneLeaderWhileTheEnsemblesOwnIsKilled() throws Exception {
         servers.addAll(ServerProcess.ensemble(directory));
         LeaderElection a = candidate("a", Duration.ofSeconds(6));
@@ -182,7 +179,6 @@ class ServersLostIT {
      * without the proxy.
      */
     @Test
-    @Tag(Repetitions.EXTENDED)
     void shouldDialWhatWasConfiguredAfterALostConnection() throws Exception {
         servers.addAll(ServerProcess.ensemble(directory));
         TcpProxy proxy = new TcpProxy(servers.get(0).port());

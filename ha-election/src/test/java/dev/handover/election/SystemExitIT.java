@@ -4,7 +4,6 @@ import static dev.handover.election.LeaderElectionTest.awaitFollowing;
 import static dev.handover.election.LeaderElectionTest.awaitLeading;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Repetitions;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -13,14 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real process whose task calls System.exit, and whose shutdown hook closes the election. */
 @Timeout(120)
-@Tag(Repetitions.EXTENDED)
 class SystemExitIT {
     private static final int STATUS = 3;
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.netty.NettyTransport;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -81,7 +81,7 @@ class SitesOverSlowLinkTest {
 
     /** The link carries 300 KB/s, so an answer of 4 MiB would arrive after its question was given up. */
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldCatchUpOverALinkWithLittleBandwidth() throws Exception {
         try (SlowRelay toFirst = new SlowRelay(first, Duration.ofMillis(27));
                 SlowRelay toSecond = new SlowRelay(second, Duration.ofMillis(27));

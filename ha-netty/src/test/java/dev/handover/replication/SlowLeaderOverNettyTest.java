@@ -3,7 +3,7 @@ package dev.handover.replication;
 import static dev.handover.replication.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.Role;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.TestCluster.Running;
@@ -52,7 +52,7 @@ class SlowLeaderOverNettyTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldBeBackToNormalWithinTwoSeconds() throws Exception {
         for (int round = 0; round < 5; round++) {
             assertThat(play(directory.resolve("round" + round), 3)).isLessThan(Duration.ofSeconds(2));

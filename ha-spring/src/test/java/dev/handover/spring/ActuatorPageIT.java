@@ -13,7 +13,6 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
-import dev.handover.Repetitions;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.transport.Transport;
@@ -32,7 +31,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,7 +42,6 @@ import org.springframework.context.support.GenericApplicationContext;
 
 /** The operations page of the actuator in Debian's chromium: it is told of changes, and has buttons for somebody whom the application knows. */
 @Timeout(120)
-@Tag(Repetitions.EXTENDED)
 class ActuatorPageIT {
     private static final Path CHROMIUM = Path.of("/usr/bin/chromium");
     private static final double SOON_MILLIS = 30_000;

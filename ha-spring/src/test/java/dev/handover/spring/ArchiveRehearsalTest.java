@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Configuration;
 import dev.handover.GroupId;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.archive.ArchiveStatus;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.election.LeaderElection;
@@ -87,7 +87,7 @@ class ArchiveRehearsalTest {
 
     @Test
     @Timeout(120)
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldAskTheVotersWhatWouldBeLost(CapturedOutput output) throws Exception {
         Path archive = Files.createDirectory(directory.resolve("archive"));
         int port;

@@ -7,7 +7,7 @@ import dev.handover.FreePort;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ProjectFiles;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.continuity.Dependencies;
 import dev.handover.continuity.Dependency;
 import dev.handover.fencing.JdbcFence;
@@ -41,7 +41,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The service of docs/dependencies.md: what its map says would stop does stop, and nothing else. */
 @Timeout(180)
-@Tag(Repetitions.LONG)
+@Tag(Tier.LONG)
 class DependenciesPageTest {
     @TempDir
     Path directory;

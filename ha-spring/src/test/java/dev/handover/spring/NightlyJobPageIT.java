@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.Repetitions;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
@@ -27,7 +26,6 @@ import java.util.function.BooleanSupplier;
 import org.h2.jdbcx.JdbcDataSource;
 import org.h2.tools.Server;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,7 +95,6 @@ public class NightlyJobPageIT {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
     void shouldBillEveryCustomerOnceThoughTheLeaderIsKilled() throws Exception {
         PageSource.compile(
                 directory,

@@ -2,7 +2,7 @@ package dev.handover.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.election.LeaderElection;
 import dev.handover.guard.Guard;
 import dev.handover.guard.GuardRegistry;
@@ -260,7 +260,7 @@ class PropertiesCheckTest {
                 "handover.guards.inventory.retry.max-attempts=off",
                 "handover.stop-delay=0"
             })
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldTakeWhatCanOnlyMeanTheDefault(String property) {
         node().withBean("orderBook", StateMachinesTest.OrderBook.class)
                 .withPropertyValues(property)

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Repetitions;
 import dev.handover.replication.ReplicatedLog;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
@@ -22,7 +21,6 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -173,7 +171,6 @@ class StartPageIT {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
     void shouldRunSeveralInstancesOnOneHost() throws Exception {
         List<String> commands = PageSource.lines("    java -jar orders.jar ");
         String voter = String.valueOf(freePort());

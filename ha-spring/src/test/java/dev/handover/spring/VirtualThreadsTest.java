@@ -3,7 +3,7 @@ package dev.handover.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Virtual threads that wait for Handover give their carriers back. On the newest JVM that is found, since the build's may have none. */
 @Timeout(300)
-@Tag(Repetitions.EXTENDED)
+@Tag(Tier.SYSTEM)
 class VirtualThreadsTest {
     private static final int FIRST_WITH_VIRTUAL_THREADS = 21;
     private static final Path INSTALLED = Path.of("/usr/lib/jvm");

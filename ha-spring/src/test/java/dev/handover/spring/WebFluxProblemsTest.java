@@ -2,7 +2,7 @@ package dev.handover.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
@@ -23,7 +23,7 @@ import org.springframework.security.web.server.SecurityWebFilterChain;
 import reactor.core.publisher.Mono;
 
 /** {@link WebFluxProblems} behind Spring Security. */
-@Tag(Repetitions.EXTENDED)
+@Tag(Tier.SYSTEM)
 class WebFluxProblemsTest extends ProblemContract {
     WebFluxProblemsTest() {
         super(WebApplicationType.REACTIVE, Application.class);

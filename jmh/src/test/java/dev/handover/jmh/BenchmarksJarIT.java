@@ -3,7 +3,7 @@ package dev.handover.jmh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ class BenchmarksJarIT {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldRunAClusterAndKillItsLeader(@TempDir Path directory) throws Exception {
         Files.writeString(directory.resolve("performance-notes.md"), "## Found\n\nby people\n");
         String output = java(
@@ -56,7 +56,7 @@ class BenchmarksJarIT {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldMeasureWhatSnapshotsCost(@TempDir Path directory) throws Exception {
         assertThat(java(directory, "snapshots", "install", "8", "200", "1", "1"))
                 .containsPattern("without +[0-9]+ ")
@@ -70,7 +70,7 @@ class BenchmarksJarIT {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldMeasureTwoSites(@TempDir Path directory) throws Exception {
         String probe = "unshare --net sh -c 'ip link add type veth && ip link add link veth0 type macvtap'";
         assumeTrue(new ProcessBuilder("sh", "-c", probe).start().waitFor() == 0, "no network namespaces here");

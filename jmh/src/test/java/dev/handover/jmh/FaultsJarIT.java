@@ -2,19 +2,16 @@ package dev.handover.jmh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Repetitions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command {@code faults} as a user starts it. The command itself fails if a fault has affected nothing. */
 class FaultsJarIT {
     @Test
-    @Tag(Repetitions.EXTENDED)
     void shouldMeasureFaultsAndLoseNothing(@TempDir Path directory) throws Exception {
         Path output = directory.resolve("output");
         ProcessBuilder command = new ProcessBuilder(

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * they worked in the first release, and still do, beside processes of either release.
  */
 @Timeout(120)
-@Tag("extended")
+@Tag("system")
 class SharedNodeIdTest {
     @TempDir
     static Path directory;

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(240)
 @ParameterizedClass
 @MethodSource("dev.handover.compatibility.Release#all")
-@Tag("extended")
+@Tag("system")
 class SpareUpgradeTest {
     private static final GroupId GROUP = GroupId.of("numbers");
     private static final Duration LIMIT = Duration.ofSeconds(60);

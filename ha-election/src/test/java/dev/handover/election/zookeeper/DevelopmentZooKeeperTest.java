@@ -3,7 +3,7 @@ package dev.handover.election.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
@@ -75,7 +75,7 @@ class DevelopmentZooKeeperTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldKeepPortAndDataOverRestarts() throws Exception {
         Path data = directory();
         String address = DevelopmentZooKeeper.start(data);
@@ -120,7 +120,7 @@ class DevelopmentZooKeeperTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldSayWhyItDoesNotStart() throws Exception {
         Path data = directory();
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {

@@ -4,7 +4,7 @@ import static dev.handover.coordination.ConfigurationStore.NOT_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.VersionedRecord;
 import java.io.IOException;
@@ -71,7 +71,7 @@ class EmptiedMemberTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldStartWithoutALateMemberAndCopyWhatItMissed() throws Exception {
         start(1, 3);
         running.get(1).awaitServing(LIMIT);
@@ -83,7 +83,7 @@ class EmptiedMemberTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldGoOnWhenTwoHaveLostTheirDataAndAllAreThere() throws Exception {
         start(1, 2, 3);
         write(NOT_EXISTING, "green leads");
@@ -100,7 +100,7 @@ class EmptiedMemberTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldGoOnWithoutALostMemberWhenAnOperatorSaysSo() throws Exception {
         start(1, 2, 3);
         write(NOT_EXISTING, "green leads");

@@ -9,7 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.handover.FreePort;
 import dev.handover.GroupId;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.coordination.Reachability;
 import dev.handover.election.LeaderElection;
 import dev.handover.leadership.Leadership;
@@ -107,7 +107,7 @@ class QuietClientTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldLetAnElectionWaitForZooKeeperQuietly() throws Exception {
         try (LeaderElection election = LeaderElection.builder("127.0.0.1:" + port, "/jobs/billing")
                         .candidate("a")

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Configuration;
 import dev.handover.GroupId;
-import dev.handover.Repetitions;
 import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.Reachability;
@@ -30,7 +29,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -133,7 +131,6 @@ class ZooKeeperProcessIT {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
     void shouldWatchAnnounceAndTellReachabilityAcrossAnOutage() throws Exception {
         ZooKeeperConfigurationStore a = open(Duration.ofSeconds(15));
         ZooKeeperConfigurationStore b = open(Duration.ofSeconds(15));
@@ -205,7 +202,6 @@ class ZooKeeperProcessIT {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
     void shouldCountBootsUpwardsThroughKills() throws Exception {
         GroupId group = GroupId.of("boots");
         CompletableFuture<Void> killing = CompletableFuture.completedFuture(null);

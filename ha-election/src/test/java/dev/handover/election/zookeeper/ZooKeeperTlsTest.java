@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Expiring;
 import dev.handover.NodeId;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.Reachability;
 import dev.handover.election.LeaderElection;
@@ -182,7 +182,7 @@ class ZooKeeperTlsTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldSayWhatDoesNotFit() throws Exception {
         Path data = directory.resolve("plain");
         try (EmbeddedZooKeeper plain =

@@ -12,7 +12,7 @@ import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.DrillKind;
 import dev.handover.continuity.DrillOptions;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Somebody does drills on a phone, in the dark. */
 @Timeout(120)
-@Tag(Repetitions.EXTENDED)
+@Tag(Tier.SYSTEM)
 class DrillButtonsTest {
     private static final String TOKEN = "0123456789abcdef";
     private static final Path CHROMIUM = Path.of("/usr/bin/chromium");

@@ -14,7 +14,7 @@ import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.ops.OpsAction;
 import dev.handover.ops.OpsItem;
 import dev.handover.ops.OpsLevel;
@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What the operations page says when something else than the node answers an action: a login, a proxy, or nobody. */
 @Timeout(120)
-@Tag(Repetitions.EXTENDED)
+@Tag(Tier.SYSTEM)
 class PageAnswersTest {
     private static final Path CHROMIUM = Path.of("/usr/bin/chromium");
     private static final String HOSTILE = "<img src=x onerror=alert(1)>&amp;" + "x".repeat(200);

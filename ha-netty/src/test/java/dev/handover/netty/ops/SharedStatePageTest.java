@@ -11,7 +11,7 @@ import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import dev.handover.GroupId;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.guard.Guard;
 import dev.handover.replication.MailMachine;
 import dev.handover.replication.ReplicatedLog;
@@ -40,7 +40,7 @@ class SharedStatePageTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldShowNamesAsTextOnAPhone(@TempDir Path directory) throws Exception {
         assumeTrue(Files.isExecutable(CHROMIUM), CHROMIUM + " is not there: apt-get install chromium");
         try (TwoNodes nodes = new TwoNodes(directory);

@@ -2,7 +2,7 @@ package dev.handover.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.Role;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Drills;
@@ -45,7 +45,7 @@ class AutomaticActionsTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldNotTransferToAPreferredLeaderButDrainAndFailOver() throws Exception {
         Running a = start(cluster, "a", 0);
         start(other, "a", 0);

@@ -12,7 +12,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.handover.GroupId;
 import dev.handover.NotLeaderException;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.Role;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.event.HaEvent;
@@ -140,7 +140,7 @@ class StoreWatchTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldTellCallersThatTheStoreKeepsTheGroupWithoutALeader() throws Exception {
         Running b = cluster.startInSync("a", "b").get(1);
         cluster.store.reachable(false);

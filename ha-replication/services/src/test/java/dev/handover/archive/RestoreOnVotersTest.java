@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.archive.rehearsal.Rehearsal;
 import dev.handover.archive.rehearsal.RehearsalReport;
 import dev.handover.continuity.Continuity;
@@ -56,7 +56,7 @@ class RestoreOnVotersTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldRehearseARestoreAndCarryItOutWhenAllCopiesAreLost() throws Exception {
         Consumer<HaNode.Builder> archived = builder -> builder.archive(
                         ArchiveSettings.of(archive).withInterval(Duration.ofMillis(100)))

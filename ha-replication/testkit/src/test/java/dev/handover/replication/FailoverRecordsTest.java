@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Failure;
 import dev.handover.continuity.Proof;
@@ -123,7 +124,7 @@ class FailoverRecordsTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     @Tag(Repetitions.TAG)
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldRecordEachFailoverOnceWhoeverIsKilledMeanwhile(int size) throws Exception {
         int rounds = Integer.getInteger("continuity.rounds", Repetitions.of(10, 30));
         long seed = Long.getLong("continuity.seed", System.nanoTime());

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.Role;
 import dev.handover.continuity.ClockCheck;
 import dev.handover.continuity.Clue;
@@ -159,7 +159,7 @@ class OperatedVotersTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldRecordAnOutageOfTheVotersWithItsCause() throws Exception {
         nodes = new VotingNodes(directory);
         nodes.startVoters(builder -> {});
@@ -215,7 +215,7 @@ class OperatedVotersTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldNameTheNodeWhoseClockIsWrong() throws Exception {
         nodes = new VotingNodes(directory);
         nodes.startVoters(builder -> {});

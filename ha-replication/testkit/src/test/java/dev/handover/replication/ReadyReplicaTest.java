@@ -8,7 +8,7 @@ import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.NodeId;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.Role;
 import dev.handover.replication.TestCluster.Running;
 import java.io.IOException;
@@ -141,7 +141,7 @@ class ReadyReplicaTest {
 
     /** A state that takes longer to restore than a command may take. */
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldLoseNoRequestInARollingRestartThatWaitsForReadiness() throws Exception {
         cluster.settings =
                 builder -> builder.commandTimeout(Duration.ofSeconds(2)).sessionTimeout(Duration.ofMinutes(1));

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.NodeId;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.Role;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordStore;
@@ -91,7 +91,7 @@ class SiteSkippedEntryTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldFillASiteAgainThatHadStoppedAtTheEntry() throws Exception {
         mayThrow = new CompletableFuture<>();
         sites.running.get("a1").log().submit(bytes("poison"));
@@ -112,7 +112,7 @@ class SiteSkippedEntryTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldFillASiteLaterFromASnapshotWithoutTheEntry() throws Exception {
         skipUncopiedEntry("a1");
         String large = "x".repeat(40_000);
@@ -144,7 +144,7 @@ class SiteSkippedEntryTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldIgnoreASkippedEntryThatATakeOverHasLost() throws Exception {
         skipUncopiedEntry("a1");
         sites.read("b1");

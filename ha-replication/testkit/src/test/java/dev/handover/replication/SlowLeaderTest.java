@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.Role;
 import dev.handover.continuity.Continuity;
 import dev.handover.event.HaEvent;
@@ -133,7 +133,7 @@ class SlowLeaderTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldGiveAPreferredLeaderNothingBackUntilItHasBeenWellForAWhile() throws Exception {
         Duration timeout = Duration.ofMillis(400); // a preferred node gets the leadership after ten of them
         Running a = start("a", builder -> builder.failureTimeout(timeout).priority(5));
@@ -185,7 +185,7 @@ class SlowLeaderTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldSpreadAllGroupsOfTheSlowNodeAlsoIdleOnes() throws Exception {
         List<Running> nodes = List.of(start("a"), start("b"), start("c"));
         List<GroupId> groups = new ArrayList<>();

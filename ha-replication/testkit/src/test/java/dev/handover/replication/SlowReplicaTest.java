@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Configuration;
 import dev.handover.NodeId;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.ReplicaId;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Running;
@@ -244,7 +244,7 @@ class SlowReplicaTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldLetWhoIsRemovedAgainAndAgainWaitLongerEachTime() throws Exception {
         List<Running> nodes = three();
         Running a = nodes.get(0);

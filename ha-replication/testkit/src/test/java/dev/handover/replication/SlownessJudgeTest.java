@@ -6,6 +6,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.replication.JudgedNodes.Node;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ class SlownessJudgeTest {
 
     @Test
     @Tag(Repetitions.TAG)
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldFindNoNodeSlowInADayOfOrdinaryJitter() {
         for (int seed = 1; seed <= Repetitions.of(1, 20); seed++) {
             start(seed, seed % 4 == 0 ? new String[] {"a", "b"} : new String[] {"a", "b", "c"});

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Configuration;
 import dev.handover.NodeId;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.ReplicaId;
 import dev.handover.Role;
 import dev.handover.coordination.ConfigurationStore;
@@ -191,7 +191,7 @@ class SpareReplicaTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldFollowTheSettingThroughRollingRestarts() throws Exception {
         cluster.settings = builder -> builder.maxFeatureLevel(FeatureLevels.NEWEST); // keeps the way back
         get(cluster.startInSync("a", "b", "c").get(0).log().submit(bytes("x")));

@@ -2,7 +2,6 @@ package dev.handover.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Repetitions;
 import dev.handover.replication.TestCluster.Journal;
 import dev.handover.replication.TestCluster.Running;
 import java.io.BufferedReader;
@@ -13,14 +12,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real process in which a callback of a node calls System.exit, and a shutdown hook closes that node. */
 @Timeout(120)
-@Tag(Repetitions.EXTENDED)
 class SystemExitIT {
     private static final int STATUS = 3;
     /** What is logged of a thread or a task that was waited for until the time was over. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.NodeId;
 import dev.handover.ProjectFiles;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.InMemoryConfigurationStore;
 import dev.handover.replication.InMemoryNetwork;
@@ -37,7 +37,7 @@ class StateMachinesPageTest {
     Path directory;
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldCompileAndRunTheCodeOfThePage() throws Exception {
         List<String> arguments = new ArrayList<>();
         String classPath = directory + File.pathSeparator + System.getProperty("java.class.path");

@@ -3,7 +3,7 @@ package dev.handover.jmh.groups;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.replication.storage.StorageOptions;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -25,7 +25,7 @@ class ManyGroupsTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     @Timeout(120)
     void everyKindOfReadIsMeasured() throws Exception {
         assertThatThrownBy(() -> ReadKinds.main(new String[] {"0"})).hasMessageContaining("reads in flight 0");
@@ -45,7 +45,7 @@ class ManyGroupsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Timeout(180)
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void allGroupsOfADeadNodeAreTakenOver(boolean voters) throws Exception {
         TakeOverOfMany.Figures figures = TakeOverOfMany.measure(
                 24, StorageOptions.defaults().withSegmentBytes(64 << 10).withReserveBytes(0), voters);

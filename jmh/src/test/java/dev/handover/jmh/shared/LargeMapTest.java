@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
-@Tag(Repetitions.EXTENDED)
+@Tag(Tier.SYSTEM)
 class LargeMapTest {
     @Test
     void shouldMeasureAndLeaveNoFiles(@TempDir Path directory) throws Exception {

@@ -2,13 +2,11 @@ package dev.handover.examples.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Repetitions;
 import dev.handover.examples.kv.Waiting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -33,7 +31,6 @@ class SecondPlaceIT {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
     void shouldServeInASecondPlaceAndGoBack() throws Exception {
         try (Site first = Site.build("a", directory.resolve("first"));
                 Site second = Site.build("b", directory.resolve("second"))) {

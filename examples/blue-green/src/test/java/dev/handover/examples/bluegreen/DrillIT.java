@@ -3,7 +3,7 @@ package dev.handover.examples.bluegreen;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(180)
 class DrillIT {
     @Test
-    @Tag(Repetitions.EXTENDED)
     void shouldSwitchAndBeTakenBackWithoutAFailedRequest() throws Exception {
         List<String> lines =
                 run("--switches", "2", "--roll-back", "2", "--clients", "32", "--bake-ms", "1000", "--warm-ms", "1500");
@@ -33,7 +32,7 @@ class DrillIT {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldRollBackAVersionThatIsSlower() throws Exception {
         List<String> lines =
                 run("--switches", "1", "--clients", "16", "--bake-ms", "2000", "--warm-ms", "1500", "--slow-ms", "300");

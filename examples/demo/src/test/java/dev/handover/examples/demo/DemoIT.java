@@ -2,7 +2,7 @@ package dev.handover.examples.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,7 +62,7 @@ class DemoIT {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldAlsoRunWithZooKeeper() throws Exception {
         Process demo = demo("--zookeeper", "--transfer", "--rounds", "1", "--writers", "2", "--plain");
         assertThat(demo.waitFor(120, TimeUnit.SECONDS)).isTrue();
@@ -73,7 +73,7 @@ class DemoIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"--transfer", "--stop"})
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldFailNoRequestWhenTheLeaderGoesAsPlanned(String kind) throws Exception {
         Process demo = demo(kind, "--rounds", "1", "--writers", "8", "--plain");
         assertThat(demo.waitFor(120, TimeUnit.SECONDS)).isTrue();
@@ -88,7 +88,6 @@ class DemoIT {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
     void shouldLeaveNothingBehindWhenItIsInterrupted() throws Exception {
         Process demo = demo("--rounds", "1000", "--writers", "2", "--plain");
         awaitOutput(demo, "leader ");
@@ -105,7 +104,6 @@ class DemoIT {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
     void shouldTakeItsServersAlongWhenItIsKilled() throws Exception {
         Process demo = demo("--rounds", "1000", "--writers", "0", "--plain");
         awaitOutput(demo, "leader ");

@@ -3,7 +3,7 @@ package dev.handover.examples.admin;
 import static dev.handover.continuity.DrillReport.Outcome.UNFINISHED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.DrillReport;
 import dev.handover.continuity.DrillReport.Outcome;
@@ -84,7 +84,7 @@ class DrilledProcessesTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldSurviveTheEndAndTheIsolationOfItsLeader() throws Exception {
         office.awaitDraws();
         String leader = leader();
@@ -120,7 +120,7 @@ class DrilledProcessesTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldRestoreTheConnectionsWhoeverEndsInTheMiddle() throws Exception {
         Ran handOver = drill("hand-over"); // the group is whole
         assertThat(handOver.code()).as(handOver.toString()).isEqualTo(Admin.OK);

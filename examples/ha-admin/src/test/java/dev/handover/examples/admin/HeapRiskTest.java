@@ -3,7 +3,7 @@ package dev.handover.examples.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.NodeId;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.continuity.Risk;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node in a process of its own leaks memory, under each of the usual collectors. */
 @Timeout(120)
-@Tag(Repetitions.EXTENDED)
+@Tag(Tier.SYSTEM)
 class HeapRiskTest {
     @TempDir
     Path directory;
@@ -32,7 +32,7 @@ class HeapRiskTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldFindItWithOtherCollectors() throws Exception {
         for (String collector : List.of("-XX:+UseSerialGC", "-XX:+UseParallelGC", "-XX:+UseZGC")) {
             leak(collector);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.ReplicaFaultedException;
 import dev.handover.Role;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
@@ -206,7 +206,7 @@ class LiveCommandsTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldShowThatANodeWasRemoved() throws Exception {
         assertThat(admin("member", "remove", "--group", "g", "--node", "b").code())
                 .isEqualTo(Admin.OK);

@@ -3,7 +3,7 @@ package dev.handover.examples.admin;
 import static dev.handover.examples.admin.PlanReader.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.replication.HaNode;
 import java.nio.file.Path;
@@ -52,19 +52,19 @@ class PlanRecoveriesTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldRestoreALostClusterOfOneNode() throws Exception {
         restoreWholeCluster(List.of("a"), "orders");
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldRestoreALostClusterOfThreeVoters() throws Exception {
         restoreWholeCluster(ALL, "orders", "stock");
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldRestoreALostPairAndItsWitness() throws Exception {
         String voters = TestNodes.voters("a", "b", "w");
         HaNode witness = TestNodes.witness("w", voters, directory.resolve("w"));
@@ -88,7 +88,7 @@ class PlanRecoveriesTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldRecoverFromALostNodeALostDiskAndLostVoters() throws Exception {
         try (PlannedCluster cluster = withVoters(ALL, "orders");
                 PlanReader stranger = new PlanReader(cluster, directory.resolve("work"))) {
@@ -123,7 +123,7 @@ class PlanRecoveriesTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldRecoverFromLostCopiesWhileTheVotersAreLeft() throws Exception {
         try (PlannedCluster cluster = withVoters(ALL, "orders");
                 PlanReader stranger = new PlanReader(cluster, directory.resolve("work"))) {
@@ -150,7 +150,7 @@ class PlanRecoveriesTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldRecoverFromALostZooKeeperAndALostCluster() throws Exception {
         EmbeddedZooKeeper zooKeeper = TestNodes.startZooKeeper(directory.resolve("zookeeper"));
         String servers = zooKeeper.connectString();

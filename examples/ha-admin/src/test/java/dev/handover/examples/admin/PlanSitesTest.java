@@ -4,7 +4,7 @@ import static dev.handover.examples.admin.PlanReader.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.continuity.Risk;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,7 +51,7 @@ class PlanSitesTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldTakeOverAndSwitchBackByThePlan() throws Exception {
         try (PlannedCluster first = site(0, "a");
                 PlannedCluster second = site(1, "b");

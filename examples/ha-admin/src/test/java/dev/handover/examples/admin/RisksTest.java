@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.handover.NodeId;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.ArchiveStores;
@@ -151,7 +151,7 @@ class RisksTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldFindTwoOfThreeReplicasInOneZoneWhileWritesNeedOnlyTwo() throws Exception {
         nodes.start("a", () -> node("a", "one", "north"));
         nodes.start("b", () -> node("b", "two", "north"));
@@ -413,7 +413,7 @@ class RisksTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldFindNoNewRiskInADayWithDeploymentsAndChangingLoad() throws Exception {
         List<String> names = List.of("a", "b", "c");
         // The hand that moves the clocks makes them differ until each node has noticed it.

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import java.nio.file.Files;
@@ -68,7 +68,7 @@ class SiteCommandsTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldNameAGroupThatNoNodeHasJoinedYet() throws Exception {
         String[] sites = TestNodes.voters("a", "b").split(",", -1);
         String second = sites[1];

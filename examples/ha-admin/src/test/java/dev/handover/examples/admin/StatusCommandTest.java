@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
@@ -76,7 +76,7 @@ class StatusCommandTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldFindNoProblemWhenAnotherNodeHasTakenOver() throws Exception {
         try (NodeProcess a = node("a", "g");
                 NodeProcess b = node("b", "g")) {
@@ -90,7 +90,7 @@ class StatusCommandTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldSayThatZooKeeperIsBehindItsNodes() throws Exception {
         try (NodeProcess a = node("a", "g");
                 ConfigurationStore store = ZooKeeperConfigurationStore.connect(zooKeeper.connectString())) {

@@ -5,7 +5,7 @@ import static dev.handover.continuity.Risk.Kind.STORE_SHARES_HOSTS;
 import static dev.handover.examples.admin.RiskyNodes.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.continuity.Risk;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
@@ -56,7 +56,7 @@ class StoreRisksTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldLeadFromOneVoterToFive() throws Exception {
         String five = TestNodes.voters("a", "b", "c", "d", "e");
         String three = five.substring(0, five.indexOf(",d="));
@@ -105,7 +105,7 @@ class StoreRisksTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldCountTheServersOfZooKeeperAlsoIfTheConnectStringNamesOne() throws Exception {
         int[] ports = Arrays.stream(TestNodes.voters("1", "2", "3", "4", "5", "6", "7", "8", "9")
                         .split(",", -1))

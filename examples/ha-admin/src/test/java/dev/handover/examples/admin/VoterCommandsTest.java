@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStatus;
 import dev.handover.archive.ArchiveStores;
@@ -101,7 +101,7 @@ class VoterCommandsTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldReportMissingVotersAndSayWhatIsWrongWithoutMost() throws Exception {
         voters = TestNodes.voters("a", "b", "c");
         for (String name : new String[] {"b", "c"}) {

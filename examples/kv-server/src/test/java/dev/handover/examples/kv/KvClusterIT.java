@@ -2,7 +2,7 @@ package dev.handover.examples.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.examples.kv.store.KvStateMachine;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -90,7 +90,6 @@ class KvClusterIT {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
     void shouldOnlyPauseAClientOfASurvivorWhenTheLeaderDies() throws Exception {
         try (KvCluster cluster = KvCluster.in(directory).nodes(3).start()) {
             KvNode leader = cluster.leader();
@@ -128,7 +127,6 @@ class KvClusterIT {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
     void shouldFailNoCommandWhenNodesAreStoppedInOrder() throws Exception {
         try (KvCluster cluster = KvCluster.in(directory).nodes(3).start()) {
             KvNode leader = cluster.leader();
@@ -183,7 +181,6 @@ class KvClusterIT {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
     void shouldReplicateTheLongestValues() throws IOException {
         byte[] one = new byte[KvStateMachine.MAX_VALUE_BYTES];
         byte[] two = new byte[KvStateMachine.MAX_VALUE_BYTES];
@@ -225,7 +222,7 @@ class KvClusterIT {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldHandOverAndExitWithZeroWhenToldToStop() throws IOException {
         try (KvCluster cluster = KvCluster.in(directory).nodes(2).start()) {
             KvNode leader = cluster.leader();

@@ -89,7 +89,6 @@ class RedisToolsIT {
     @ParameterizedTest
     @Tag(Repetitions.TAG)
     @ValueSource(strings = {"1", "16"})
-    @Tag(Repetitions.EXTENDED)
     void shouldServeRedisBenchmarkWithoutAnError(String pipeline) throws Exception {
         for (KvNode node : List.of(cluster.leader(), follower())) {
             String requests = String.valueOf(Repetitions.of(2_000, 10_000) * (pipeline.equals("1") ? 1 : 5));

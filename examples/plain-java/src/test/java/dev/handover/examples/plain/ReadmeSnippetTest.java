@@ -2,7 +2,7 @@ package dev.handover.examples.plain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -40,7 +40,7 @@ class ReadmeSnippetTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldSurviveAKillOfEachInstance(@TempDir Path directory) throws Exception {
         makeJar(directory.resolve(JAR));
         try (ManualShell shell = new ManualShell(directory, "exit 0")) {

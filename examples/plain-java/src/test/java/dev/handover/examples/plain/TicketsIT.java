@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.FreePort;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Failure;
 import dev.handover.continuity.Proof;
@@ -50,7 +50,7 @@ class TicketsIT {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldGoOnWhenItsLeaderIsKilled(@TempDir Path directory) throws Exception {
         Path errors = directory.resolve("errors");
         String voters = "a=127.0.0.1:" + FreePort.next() + ",b=127.0.0.1:" + FreePort.next() + ",c=127.0.0.1:"

@@ -2,12 +2,10 @@ package dev.handover.examples.sharded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Repetitions;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -15,7 +13,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ShardedCounterIT {
     @Test
-    @Tag(Repetitions.EXTENDED)
     void shouldShareTheLoadAndLoseNothingWhenAnInstanceIsKilledAndAnotherComes() throws Exception {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         boolean good;

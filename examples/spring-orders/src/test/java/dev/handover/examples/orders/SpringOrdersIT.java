@@ -3,7 +3,7 @@ package dev.handover.examples.orders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -36,7 +36,7 @@ class SpringOrdersIT {
     private final AtomicBoolean stop = new AtomicBoolean();
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     @Timeout(480)
     void shouldFailNoRequestInARollingRestartAndLoseNothingWhenTheLeaderIsKilled() throws Exception {
         assumeTrue(

@@ -3,6 +3,7 @@ package dev.handover.replication.explorer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.replication.simulator.Mutant;
 import dev.handover.replication.simulator.Mutation;
 import java.util.ArrayList;
@@ -32,13 +33,13 @@ class ExplorerTest {
 
     @Test
     @Timeout(600)
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldFindAMutation() throws Exception {
         assertThat(hunt("r4-not-durable", "pair", 20_000)).contains("I5:");
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     @Timeout(600)
     void shouldFindTheMutationOfR8ByItself() throws Exception {
         assertThat(hunt("r8-before-barrier", "pair and a learner", 400_000))
@@ -59,7 +60,7 @@ class ExplorerTest {
     /** Two states are taken for one if their dumps are equal: then they have to do the same, whatever happens next. */
     @Test
     @Timeout(600)
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldTakeOnlyStatesThatBehaveAlikeForOne() {
         for (Scenario scenario : Scenario.ALL) {
             Explorer explorer = new Explorer(scenario, Integer.MAX_VALUE, 6_000, 1e6, true);

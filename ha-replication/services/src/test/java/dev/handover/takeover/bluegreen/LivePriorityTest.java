@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.event.HaEvent.SwitchStep;
 import java.time.Duration;
 import java.util.Map;
@@ -62,7 +62,7 @@ class LivePriorityTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldBeLedByTheLiveColourThoughTheOtherHasTheHigherPriority() throws Exception {
         start("b1", 9);
         start("g1", 0);

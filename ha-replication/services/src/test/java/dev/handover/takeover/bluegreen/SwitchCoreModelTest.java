@@ -16,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.takeover.bluegreen.Evidence.GroupView;
 import dev.handover.takeover.bluegreen.Report.Task;
@@ -100,7 +101,7 @@ class SwitchCoreModelTest {
 
     @Test
     @Tag(Repetitions.TAG)
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldEndWellWhateverDiesWhenever() {
         Set<String> known = new HashSet<>();
         Deque<World> open = new ArrayDeque<>();

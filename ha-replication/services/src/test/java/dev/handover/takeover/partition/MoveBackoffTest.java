@@ -3,7 +3,7 @@ package dev.handover.takeover.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.NodeId;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.takeover.partition.PartitionHost.Presence;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,7 +65,7 @@ class MoveBackoffTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
+    @Tag(Tier.SYSTEM)
     void shouldMoveEverMoreSeldomWhateverWeightsTheyWereTold() {
         for (int seed = 0; seed < 40; seed++) {
             Random random = new Random(seed);

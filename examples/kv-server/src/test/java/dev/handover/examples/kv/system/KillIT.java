@@ -1,6 +1,6 @@
 package dev.handover.examples.kv.system;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.examples.kv.KvNode;
 import java.time.Duration;
 import java.util.Random;
@@ -24,7 +24,7 @@ class KillIT extends SystemTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldGoOnWithoutAFollower() throws Exception {
         play((cluster, load) -> {
             KvNode follower = others(cluster, cluster.leader()).get(0);
@@ -52,7 +52,6 @@ class KillIT extends SystemTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
     void shouldLetTheSurvivorOfTwoGoOnAlone() {
         play(nodes(2), (cluster, load) -> {
             KvNode leader = cluster.leader();
@@ -72,7 +71,7 @@ class KillIT extends SystemTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldLoseNothingWhenLeadersDieAtRandomTimes() throws Exception {
         Random random = new Random(seed());
         play((cluster, load) -> {

@@ -2,7 +2,7 @@ package dev.handover.examples.kv.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.examples.kv.KvNode;
 import dev.handover.examples.kv.RawClient;
 import dev.handover.examples.kv.Waiting;
@@ -29,7 +29,7 @@ class NetworkIT extends SystemTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldGoOnWithoutALeaderThatIsCutOff() {
         play(nodes(3).placement(network), (cluster, load) -> {
             KvNode leader = cluster.leader();
@@ -53,7 +53,6 @@ class NetworkIT extends SystemTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
     void shouldHaveOneLeaderWhenTheLeaderSeesOnlyZooKeeper() {
         play(nodes(3).placement(network), (cluster, load) -> {
             KvNode leader = cluster.leader();
@@ -99,7 +98,7 @@ class NetworkIT extends SystemTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldGoOnWithoutAFollowerThatIsCutOff() {
         play(nodes(3).placement(network), (cluster, load) -> {
             KvNode follower = others(cluster, cluster.leader()).get(0);

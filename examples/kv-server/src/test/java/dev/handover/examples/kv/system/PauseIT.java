@@ -2,7 +2,7 @@ package dev.handover.examples.kv.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.examples.kv.KvNode;
 import dev.handover.examples.kv.RawClient;
 import dev.handover.examples.kv.Waiting;
@@ -60,7 +60,7 @@ class PauseIT extends SystemTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldGoOnWithoutAFollowerThatIsPaused() throws Exception {
         play((cluster, load) -> {
             KvNode follower = others(cluster, cluster.leader()).get(0);

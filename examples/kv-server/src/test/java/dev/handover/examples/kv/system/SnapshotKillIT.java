@@ -2,7 +2,7 @@ package dev.handover.examples.kv.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.examples.kv.KvCluster;
 import dev.handover.examples.kv.KvNode;
 import dev.handover.examples.kv.RawClient;
@@ -42,7 +42,7 @@ class SnapshotKillIT extends SystemTest {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldStartAgainWheneverItIsKilledWhileItTakesOne() {
         Random random = new Random(seed());
         play(snapshotting(), (cluster, load) -> {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.handover.Repetitions;
+import dev.handover.Tier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +36,7 @@ class SoakIT {
     }
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldLoseNothingWithTwoNodesWhateverHappens() {
         assumeTrue(store == SoakStore.ZOOKEEPER, "two nodes cannot be the voters");
         soak(2);
@@ -43,7 +44,6 @@ class SoakIT {
 
     @Test
     @Tag(Repetitions.TAG)
-    @Tag(Repetitions.EXTENDED)
     void shouldLoseNothingWithThreeNodesWhateverHappens() {
         soak(3);
     }

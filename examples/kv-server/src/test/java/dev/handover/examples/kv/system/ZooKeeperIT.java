@@ -2,7 +2,7 @@ package dev.handover.examples.kv.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.examples.kv.KvNode;
 import dev.handover.examples.kv.RawClient;
 import java.time.Duration;
@@ -17,7 +17,7 @@ class ZooKeeperIT extends SystemTest {
     private static final Duration NO_PAUSE = Duration.ofMillis(1500);
 
     @Test
-    @Tag(Repetitions.LONG)
+    @Tag(Tier.LONG)
     void shouldWriteOnWithoutAPauseWhileZooKeeperIsStopped() throws Exception {
         play((cluster, load) -> {
             String epoch = cluster.leader().info().get("epoch");
@@ -41,7 +41,6 @@ class ZooKeeperIT extends SystemTest {
     }
 
     @Test
-    @Tag(Repetitions.EXTENDED)
     void shouldFailFastWhenTheLeaderDiesWhileZooKeeperIsAway() throws Exception {
         play((cluster, load) -> {
             long from = System.nanoTime();
