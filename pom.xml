@@ -35,6 +35,7 @@
     <module>ha-replication</module>
     <module>ha-netty</module>
     <module>ha-spring</module>
+    <module>ha-admin</module>
     <module>examples</module>
     <module>jmh</module>
   </modules>
@@ -75,9 +76,13 @@
     <handover.test.processors>8</handover.test.processors>
     <!-- JVMs that run unit tests side by side: more than one where they mostly wait. -->
     <handover.test.jvms>1</handover.test.jvms>
-    <!-- Tags of the tests that run, and whether they repeat everything; see the profiles extended, long and mutation. -->
+    <!-- The tier, the tags of its *Test and *IT classes, and whether they repeat everything. See docs/testing.md. -->
+    <handover.test.tier>first</handover.test.tier>
     <handover.test.groups/>
-    <handover.test.excluded>extended,long,mutation</handover.test.excluded>
+    <handover.test.excluded>system,long,mutation</handover.test.excluded>
+    <handover.it.skip>true</handover.it.skip>
+    <handover.it.groups/>
+    <handover.it.excluded>long</handover.it.excluded>
     <handover.test.long>false</handover.test.long>
     <!-- See the profile checks. -->
     <spotless.check.skip>true</spotless.check.skip>
@@ -175,7 +180,7 @@
       </dependency>
       <dependency>
         <groupId>dev.handover</groupId>
-        <artifactId>ha-replication-testkit</artifactId>
+        <artifactId>ha-replication-node</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>
@@ -330,6 +335,8 @@
           <configuration>
             <skipTests>${handover.skip.unit.tests}</skipTests>
             <trimStackTrace>false</trimStackTrace>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <enableOutErrElements>false</enableOutErrElements>
             <forkCount>${handover.test.jvms}</forkCount>
             <groups>${handover.test.groups}</groups>
             <excludedGroups>${handover.test.excluded}</excludedGroups>
@@ -339,6 +346,7 @@
             <systemPropertyVariables>
               <jqwik.database>target/jqwik-database-${surefire.forkNumber}</jqwik.database>
               <handover.soak.seconds>${handover.soak.seconds}</handover.soak.seconds>
+              <handover.test.tier>${handover.test.tier}</handover.test.tier>
               <handover.test.long>${handover.test.long}</handover.test.long>
             </systemPropertyVariables>
           </configuration>
@@ -348,16 +356,19 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <skipTests>${skipTests}</skipTests>
+            <skipTests>${handover.it.skip}</skipTests>
             <trimStackTrace>false</trimStackTrace>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <enableOutErrElements>false</enableOutErrElements>
             <forkCount>${handover.test.jvms}</forkCount>
-            <groups>${handover.test.groups}</groups>
-            <excludedGroups>${handover.test.excluded}</excludedGroups>
+            <groups>${handover.it.groups}</groups>
+            <excludedGroups>${handover.it.excluded}</excludedGroups>
             <environmentVariables>
               <LC_ALL>C.UTF-8</LC_ALL><!-- with LC_ALL=C, Java 17 refuses the file names of some tests -->
             </environmentVariables>
             <systemPropertyVariables>
               <handover.soak.seconds>${handover.soak.seconds}</handover.soak.seconds>
+              <handover.test.tier>${handover.test.tier}</handover.test.tier>
               <handover.test.long>${handover.test.long}</handover.test.long>
             </systemPropertyVariables>
           </configuration>
@@ -375,10 +386,60 @@
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.4.2</version>
         </plugin>
+        <!-- One jar that runs by itself; the property runnable.main names its main class. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.0</version>
+          <executions>
+            <execution>
+              <phase>package</phase>
+              <goals>
+                <goal>shade</goal>
+              </goals>
+              <configuration>
+                <outputFile>${project.build.directory}/${project.artifactId}.jar</outputFile>
+                <!-- Beside the plain jar, which stays what other modules depend on. -->
+                <shadedArtifactAttached>true</shadedArtifactAttached>
+                <shadedClassifierName>all</shadedClassifierName>
+                <createDependencyReducedPom>false</createDependencyReducedPom>
+                <transformers>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
+                    <mainClass>${runnable.main}</mainClass>
+                    <manifestEntries>
+                      <Multi-Release>true</Multi-Release>
+                      <!-- for Netty's transport; without it, newer Java runtimes print a warning -->
+                      <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+                    </manifestEntries>
+                  </transformer>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                  <!-- Each of Netty's jars says its own version there; see NettyVersion. -->
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                    <resource>META-INF/io.netty.versions.properties</resource>
+                  </transformer>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
+                    <addHeader>false</addHeader>
+                  </transformer>
+                </transformers>
+                <filters>
+                  <filter>
+                    <artifact>*:*</artifact>
+                    <excludes>
+                      <exclude>META-INF/*.SF</exclude>
+                      <exclude>META-INF/*.DSA</exclude>
+                      <exclude>META-INF/*.RSA</exclude>
+                      <exclude>META-INF/MANIFEST.MF</exclude>
+                      <exclude>META-INF/maven/**</exclude>
+                      <exclude>META-INF/INDEX.LIST</exclude>
+                      <exclude>META-INF/versions/*/module-info.class</exclude>
+                      <exclude>module-info.class</exclude>
+                    </excludes>
+                  </filter>
+                </filters>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -487,6 +548,18 @@
   </build>
 
   <profiles>
+    <!-- These modules have only tests, so -Dmaven.test.skip=true leaves them out. -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <modules>
+        <module>system-tests</module>
+      </modules>
+    </profile>
     <!-- What published artifacts have besides; ./release uses it. -->
     <profile>
       <id>release</id>
@@ -585,12 +658,25 @@
         </pluginManagement>
       </build>
     </profile>
-    <!-- mvn verify -Pextended: slow tests of features that the ordinary build also tests; see Repetitions. -->
+    <!-- mvn verify -Psystem: the classes named *IT, and the tests with the tag Tier.SYSTEM. -->
+    <profile>
+      <id>system</id>
+      <properties>
+        <handover.test.tier>system</handover.test.tier>
+        <handover.test.groups>system</handover.test.groups>
+        <handover.test.excluded>long,mutation</handover.test.excluded>
+        <handover.it.skip>${skipTests}</handover.it.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
+    <!-- Another name for the profile system. -->
     <profile>
       <id>extended</id>
       <properties>
-        <handover.test.groups>extended</handover.test.groups>
+        <handover.test.tier>system</handover.test.tier>
+        <handover.test.groups>system</handover.test.groups>
         <handover.test.excluded>long,mutation</handover.test.excluded>
+        <handover.it.skip>${skipTests}</handover.it.skip>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
@@ -598,6 +684,10 @@
     <profile>
       <id>long</id>
       <properties>
+        <handover.test.tier>long</handover.test.tier>
+        <handover.it.skip>${skipTests}</handover.it.skip>
+        <handover.it.groups>long | repeated</handover.it.groups>
+        <handover.it.excluded/>
         <handover.test.groups>long | repeated</handover.test.groups>
         <handover.test.excluded/>
         <handover.test.long>true</handover.test.long>
@@ -621,7 +711,9 @@
       <properties>
         <handover.soak.seconds>300</handover.soak.seconds>
         <handover.skip.unit.tests>true</handover.skip.unit.tests>
-        <handover.test.excluded/>
+        <handover.test.tier>long</handover.test.tier>
+        <handover.it.skip>false</handover.it.skip>
+        <handover.it.excluded/>
         <it.test>SoakIT</it.test>
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>

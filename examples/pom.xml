@@ -31,67 +31,11 @@
     <module>blue-green</module>
     <module>spring-orders</module>
     <module>guards</module>
-    <module>compatibility</module>
-    <module>archive-tests</module>
   </modules>
 
   <build>
     <pluginManagement>
       <plugins>
-        <!-- One jar that runs by itself; the example says in example.main what it begins with. -->
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-shade-plugin</artifactId>
-          <executions>
-            <execution>
-              <phase>package</phase>
-              <goals>
-                <goal>shade</goal>
-              </goals>
-              <configuration>
-                <outputFile>${project.build.directory}/${project.artifactId}.jar</outputFile>
-                <!-- Beside the plain jar, which stays what other modules depend on. -->
-                <shadedArtifactAttached>true</shadedArtifactAttached>
-                <shadedClassifierName>all</shadedClassifierName>
-                <createDependencyReducedPom>false</createDependencyReducedPom>
-                <transformers>
-                  <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                    <mainClass>${example.main}</mainClass>
-                    <manifestEntries>
-                      <Multi-Release>true</Multi-Release>
-                      <!-- for Netty's transport; without it, newer Java runtimes print a warning -->
-                      <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-                    </manifestEntries>
-                  </transformer>
-                  <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                  <!-- Each of Netty's jars says its own version there; see NettyVersion. -->
-                  <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                    <resource>META-INF/io.netty.versions.properties</resource>
-                  </transformer>
-                  <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
-                  <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
-                    <addHeader>false</addHeader>
-                  </transformer>
-                </transformers>
-                <filters>
-                  <filter>
-                    <artifact>*:*</artifact>
-                    <excludes>
-                      <exclude>META-INF/*.SF</exclude>
-                      <exclude>META-INF/*.DSA</exclude>
-                      <exclude>META-INF/*.RSA</exclude>
-                      <exclude>META-INF/MANIFEST.MF</exclude>
-                      <exclude>META-INF/maven/**</exclude>
-                      <exclude>META-INF/INDEX.LIST</exclude>
-                      <exclude>META-INF/versions/*/module-info.class</exclude>
-                      <exclude>module-info.class</exclude>
-                    </excludes>
-                  </filter>
-                </filters>
-              </configuration>
-            </execution>
-          </executions>
-        </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>

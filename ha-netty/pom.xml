@@ -123,7 +123,7 @@
         </dependency>
         <dependency>
           <groupId>dev.handover</groupId>
-          <artifactId>ha-replication-testkit</artifactId>
+          <artifactId>ha-replication-node</artifactId>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>

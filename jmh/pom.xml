@@ -94,12 +94,6 @@
     </dependency>
 
     <dependency>
-      <groupId>dev.handover</groupId>
-      <artifactId>ha-core</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -155,7 +149,7 @@
             <goals>
               <goal>shade</goal>
             </goals>
-            <configuration>
+            <configuration combine.self="override">
               <finalName>benchmarks</finalName>
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <filters>
@@ -185,4 +179,24 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- -Dmaven.test.skip=true makes no test-jars, and must ask for none -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.handover</groupId>
+          <artifactId>ha-core</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -14,7 +14,7 @@
   <description>Two versions of a small HTTP service, switched back and forth under load.</description>
 
   <properties>
-    <example.main>dev.handover.examples.bluegreen.Drill</example.main>
+    <runnable.main>dev.handover.examples.bluegreen.Drill</runnable.main>
   </properties>
 
   <dependencies>
@@ -41,12 +41,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>dev.handover</groupId>
-      <artifactId>ha-core</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
       <scope>test</scope>
@@ -61,4 +55,24 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- -Dmaven.test.skip=true makes no test-jars, and must ask for none -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.handover</groupId>
+          <artifactId>ha-core</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -14,7 +14,7 @@
   <description>Kills the leader of three kv-servers again and again under load and counts what was lost.</description>
 
   <properties>
-    <example.main>dev.handover.examples.demo.Demo</example.main>
+    <runnable.main>dev.handover.examples.demo.Demo</runnable.main>
   </properties>
 
   <dependencies>
@@ -51,12 +51,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>dev.handover</groupId>
-      <artifactId>ha-core</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
       <scope>test</scope>
@@ -71,4 +65,24 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- -Dmaven.test.skip=true makes no test-jars, and must ask for none -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.handover</groupId>
+          <artifactId>ha-core</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -14,7 +14,7 @@
   <description>A caller that does not notice the death of one of three instances.</description>
 
   <properties>
-    <example.main>dev.handover.examples.guards.Guards</example.main>
+    <runnable.main>dev.handover.examples.guards.Guards</runnable.main>
   </properties>
 
   <dependencies>
@@ -25,12 +25,6 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.handover</groupId>
-      <artifactId>ha-core</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -57,4 +51,24 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- -Dmaven.test.skip=true makes no test-jars, and must ask for none -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.handover</groupId>
+          <artifactId>ha-core</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -9,72 +9,16 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
 
-  <artifactId>ha-admin</artifactId>
-  <name>Handover: ha-admin</name>
-  <description>Looks at groups and logs, and recovers a group from its last copy.</description>
-
-  <properties>
-    <example.main>dev.handover.examples.admin.AdminMain</example.main>
-  </properties>
+  <artifactId>ha-admin-copy</artifactId>
+  <packaging>pom</packaging>
+  <name>Handover: ha-admin at its former path</name>
+  <description>Copies ha-admin.jar to the path that scripts and recovery plans of earlier releases use. The sources are in ../../ha-admin.</description>
 
   <dependencies>
     <dependency>
       <groupId>dev.handover</groupId>
-      <artifactId>ha-election</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.handover</groupId>
-      <artifactId>ha-replication</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.handover</groupId>
-      <artifactId>ha-netty</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.handover</groupId>
-      <artifactId>ha-core</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.handover</groupId>
-      <artifactId>ha-replication-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.handover</groupId>
-      <artifactId>ha-replication-testkit</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.handover</groupId>
-      <artifactId>ha-replication-log</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <scope>test</scope>
+      <artifactId>ha-admin</artifactId>
+      <version>${project.version}</version>
     </dependency>
   </dependencies>
 
@@ -82,7 +26,27 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-shade-plugin</artifactId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <overwrite>true</overwrite>
+              <resources>
+                <resource>
+                  <directory>../../ha-admin/target</directory>
+                  <includes>
+                    <include>ha-admin.jar</include>
+                  </includes>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -14,7 +14,7 @@
   <description>Three instances of a service without any framework, one of which may die.</description>
 
   <properties>
-    <example.main>dev.handover.examples.plain.Tickets</example.main>
+    <runnable.main>dev.handover.examples.plain.Tickets</runnable.main>
   </properties>
 
   <dependencies>

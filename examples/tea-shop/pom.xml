@@ -14,7 +14,7 @@
   <description>A shop of three instances with a shared map, counter, lock and rate limit, and an outbox.</description>
 
   <properties>
-    <example.main>dev.handover.examples.teashop.TeaShop</example.main>
+    <runnable.main>dev.handover.examples.teashop.TeaShop</runnable.main>
   </properties>
 
   <dependencies>
