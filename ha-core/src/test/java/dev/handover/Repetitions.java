@@ -13,4 +13,11 @@ public final class Repetitions {
     public static int of(int ordinary, int all) {
         return Boolean.getBoolean("handover.test.long") ? all : ordinary;
     }
+
+    /** Returns the seed of a random test: {@code -Dseed} if given, a fresh one with {@code -Plong}, else a fixed one. */
+    public static long seed() {
+        long seed = Long.getLong("seed", Boolean.getBoolean("handover.test.long") ? System.nanoTime() : 1);
+        System.out.println("-Dseed=" + seed);
+        return seed;
+    }
 }

@@ -43,9 +43,8 @@ public final class Child implements AutoCloseable {
 
     /** Halts the calling JVM when its parent ends. A child calls it to end also if the tests are killed. */
     public static void endWithParent() {
-        ProcessHandle.current()
-                .parent()
-                .ifPresent(parent -> parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1)));
+        ProcessHandle.current().parent().ifPresent(parent -> parent.onExit()
+                .thenRun(() -> Runtime.getRuntime().halt(1)));
     }
 
     /** Returns the output so far. It is complete after {@link #awaitExit} or {@link #kill}. */

@@ -70,7 +70,8 @@ public final class Network implements AutoCloseable {
             addNamespace(name);
         }
         // Without an address of its own, the bridge takes that of a port, and still receives from it after a cut.
-        command(atBridge, "ip link add %s address 02:48:41:00:00:01 type bridge", name).succeed();
+        command(atBridge, "ip link add %s address 02:48:41:00:00:01 type bridge", name)
+                .succeed();
         removals.push(command(atBridge, "ip link del %s", name));
         command(atBridge, "ip addr add %s/24 dev %s", bridgeAddress(), name).succeed();
         command(atBridge, "ip addr add %s/24 dev %s", serviceAddress(), name).succeed();
@@ -78,7 +79,8 @@ public final class Network implements AutoCloseable {
         for (String host : hosts) {
             String space = space(host);
             addNamespace(space);
-            command(atBridge, "ip link add %s type veth peer name eth0 netns %s", space, space).succeed();
+            command(atBridge, "ip link add %s type veth peer name eth0 netns %s", space, space)
+                    .succeed();
             removals.push(command(atBridge, "ip link del %s", space)); // would stay while a process is in the namespace
             command(atBridge, "ip link set %s master %s up", space, name).succeed();
             command(on(host), "ip addr add %s/24 dev eth0", address(host)).succeed();
@@ -152,7 +154,10 @@ public final class Network implements AutoCloseable {
     /** Delays and drops packets from and to the host. Returns how, or null if the kernel cannot do it. */
     public String slowDown(String host) {
         for (String how : SLOW) {
-            if (command(atBridge, "tc qdisc add dev %s root %s", space(host), how).run().exitCode() == 0) {
+            if (command(atBridge, "tc qdisc add dev %s root %s", space(host), how)
+                            .run()
+                            .exitCode()
+                    == 0) {
                 speedUps.add(command(atBridge, "tc qdisc del dev %s root", space(host)));
                 command(on(host), "tc qdisc add dev eth0 root %s", how).succeed();
                 speedUps.add(command(on(host), "tc qdisc del dev eth0 root"));

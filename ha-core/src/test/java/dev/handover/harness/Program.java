@@ -136,7 +136,8 @@ public final class Program {
             }
             return new Child(toString(), builder.start(), limit, errors == null ? null : errors.toPath(), log);
         } catch (IOException e) {
-            throw new AssertionError("cannot start " + this + ". Run system-tests/prerequisites to see what is missing", e);
+            throw new AssertionError(
+                    "cannot start " + this + ". Run system-tests/prerequisites to see what is missing", e);
         }
     }
 
