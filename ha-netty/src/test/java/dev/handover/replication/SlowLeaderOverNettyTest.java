@@ -1,10 +1,10 @@
 package dev.handover.replication;
 
-import static dev.handover.replication.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Tier;
+import dev.handover.Await;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.storage.JournalReader;
@@ -77,7 +77,7 @@ class SlowLeaderOverNettyTest {
                 observe(seconds);
                 fault = System.nanoTime();
                 slow = true;
-                await("another node leads", () -> nodes.stream()
+                Await.until("another node leads", () -> nodes.stream()
                         .skip(1)
                         .anyMatch(node -> node.log().status().role() == Role.LEADER));
                 moved = System.nanoTime();
@@ -140,7 +140,7 @@ class SlowLeaderOverNettyTest {
 
     private void observe(int seconds) throws InterruptedException {
         long end = System.nanoTime() + seconds * SECOND;
-        await("the writers were observed", () -> System.nanoTime() - end > 0);
+        Await.until("the writers were observed", () -> System.nanoTime() - end > 0);
     }
 
     private double p99Millis(long fromNanos, long toNanos) {

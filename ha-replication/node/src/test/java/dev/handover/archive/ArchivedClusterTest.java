@@ -3,6 +3,7 @@ package dev.handover.archive;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.HandoverException;
 import dev.handover.NodeId;
@@ -33,7 +34,6 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -128,10 +128,6 @@ class ArchivedClusterTest {
         return start(name, disks.inMemory(builder(name)).dataDirectory(Path.of("in-memory")), false);
     }
 
-    private static void await(String what, Callable<Boolean> condition) throws Exception {
-        TestNodes.await(Duration.ofSeconds(30), () -> what, condition);
-    }
-
     private ArchiveHistory history() throws IOException {
         List<ArchiveHistory> all = ArchiveHistory.list(store, GROUP);
         assertThat(all).hasSizeLessThan(2);
@@ -181,7 +177,7 @@ class ArchivedClusterTest {
             start(uploader);
         }
         store.unreliable = false;
-        await("everything is archived", () -> archived(lastCommitted()));
+        Await.until("everything is archived", () -> archived(lastCommitted()));
         assertThat(archivedCommands(1, history().archivedTo())).containsExactlyInAnyOrderElementsOf(acknowledged);
         assertThat(events).extracting(HaEvent.Archive::step).doesNotContain(ArchiveStep.GAP, ArchiveStep.DAMAGED);
     }
@@ -199,7 +195,7 @@ class ArchivedClusterTest {
 
     private String awaitUploader() throws Exception {
         List<String> uploaders = new ArrayList<>();
-        await("one node uploads", () -> {
+        Await.until("one node uploads", () -> {
             uploaders.clear();
             nodes.forEach((name, node) -> {
                 if (node.archiveStatus(GROUP).orElseThrow().uploads()) {
@@ -215,11 +211,11 @@ class ArchivedClusterTest {
     void shouldContinueWithASnapshotWhenTheStoreWasAwayForTooLong() throws Exception {
         ReplicatedLog log = start("a", smallLog(ArchiveSettings.of(store).withBacklogBytes(0)), true);
         submit(log, 50);
-        await("the beginning is archived", () -> archived(lastCommitted()));
+        Await.until("the beginning is archived", () -> archived(lastCommitted()));
         long before = history().archivedTo();
         store.away = true;
         submit(log, 10);
-        await("an upload has failed", () -> nodes.get("a")
+        Await.until("an upload has failed", () -> nodes.get("a")
                 .archiveStatus(GROUP)
                 .orElseThrow()
                 .problem()
@@ -229,16 +225,16 @@ class ArchivedClusterTest {
             log.snapshot().get(30, SECONDS);
         }
         store.away = false;
-        await("the archive reaches the present again", () -> {
+        Await.until("the archive reaches the present again", () -> {
             List<Range> ranges = history().ranges();
             return ranges.size() == 2 && ranges.get(1).to() >= lastCommitted();
         });
         assertThat(history().ranges().get(0).to()).isEqualTo(before);
-        await("the events", () -> events.stream()
+        Await.until("the events", () -> events.stream()
                 .map(HaEvent.Archive::step)
                 .toList()
                 .containsAll(List.of(ArchiveStep.GAP, ArchiveStep.SNAPSHOT)));
-        await("the status says so", () -> {
+        Await.until("the status says so", () -> {
             ArchiveStatus status = nodes.get("a").archiveStatus(GROUP).orElseThrow();
             return status.restorableSince() != null
                     && Objects.equals(status.behind(), 0L)
@@ -261,17 +257,17 @@ class ArchivedClusterTest {
         ArchiveSettings settings = ArchiveSettings.of(ArchiveStores.open("file:" + archive));
         ReplicatedLog log = start("a", builder("a", settings).dataDirectory(directory.resolve("data")), false);
         submit(log, 10);
-        await("an event says so", () -> !events.isEmpty());
+        Await.until("an event says so", () -> !events.isEmpty());
         assertThat(events.element().step()).isEqualTo(ArchiveStep.BLOCKED);
         assertThat(events.element().detail()).contains("archive does not exist").contains("mount its volume");
         assertThat(nodes.get("a").archiveStatus(GROUP).orElseThrow().problem()).contains("does not exist");
         assertThat(archive).doesNotExist();
         Files.createDirectory(archive);
-        await("everything is archived", () -> {
+        Await.until("everything is archived", () -> {
             ArchiveStatus status = nodes.get("a").archiveStatus(GROUP).orElseThrow();
             return status.archivedIndex() >= lastCommitted() && status.problem().isEmpty();
         });
-        await("the events", () -> events.size() == 3);
+        Await.until("the events", () -> events.size() == 3);
         assertThat(events)
                 .extracting(HaEvent.Archive::step)
                 .containsExactly(ArchiveStep.BLOCKED, ArchiveStep.STARTED, ArchiveStep.UNBLOCKED);
@@ -289,7 +285,7 @@ class ArchivedClusterTest {
     void shouldKeepTheLogUntilItIsArchived() throws Exception {
         ReplicatedLog log = start("a", smallLog(ArchiveSettings.of(store)), true);
         submit(log, 50);
-        await("the beginning is archived", () -> archived(lastCommitted()));
+        Await.until("the beginning is archived", () -> archived(lastCommitted()));
         long before = history().archivedTo();
         store.away = true;
         for (int i = 0; i < 10; i++) {
@@ -298,8 +294,8 @@ class ArchivedClusterTest {
         }
         assertThat(TestNodes.firstIndex(nodes.get("a"), GROUP)).isLessThanOrEqualTo(before + 1);
         store.away = false;
-        await("everything is archived", () -> archived(lastCommitted()));
-        await("the log is shortened without another snapshot", () -> {
+        Await.until("everything is archived", () -> archived(lastCommitted()));
+        Await.until("the log is shortened without another snapshot", () -> {
             submit(log, 1);
             return TestNodes.firstIndex(nodes.get("a"), GROUP) > before + 1;
         });
@@ -359,7 +355,7 @@ class ArchivedClusterTest {
                 .dataDirectory(Path.of("in-memory"))
                 .archive(ArchiveSettings.of(store).withInterval(Duration.ofHours(1)));
         ReplicatedLog log = start("a", builder, false);
-        await(
+        Await.until(
                 "it uploads",
                 () -> nodes.get("a").archiveStatus(GROUP).orElseThrow().uploads());
         submit(log, 20);

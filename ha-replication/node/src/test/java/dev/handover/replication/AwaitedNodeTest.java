@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import dev.handover.Await;
 import dev.handover.HandoverException;
 import dev.handover.NotLeaderException;
 import dev.handover.RedundancyException;
@@ -81,7 +82,7 @@ class AwaitedNodeTest {
                         .hasMessageContaining("give it the node id first")
                         .hasMessageContaining("ha-admin group forget g");
             }
-            TestCluster.await("the log says so", () -> !lines.isEmpty());
+            Await.until("the log says so", () -> !lines.isEmpty());
         } finally {
             logger.detachAppender(appender);
         }
@@ -109,7 +110,7 @@ class AwaitedNodeTest {
                 builder -> builder.commandTimeout(Duration.ofSeconds(1)).minInSync(2);
         Running a = cluster.start("a");
         // A leader that loses its follower still answers reads. So a must found the group, and b must take over.
-        TestCluster.await(
+        Await.until(
                 "a has founded the group",
                 () -> cluster.store.configuration(TestCluster.GROUP).isPresent());
         List<Running> both = List.of(a, cluster.start("b"));
@@ -117,7 +118,7 @@ class AwaitedNodeTest {
             node.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
         }
         cluster.crash("a");
-        TestCluster.await(
+        Await.until(
                 "b is alone",
                 () -> cluster.store
                                 .configuration(TestCluster.GROUP)

@@ -5,6 +5,7 @@ import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.Registration;
 import dev.handover.Role;
@@ -102,10 +103,10 @@ class CallbackRulesTest {
             a.log().onEventLoop(eventLoop).submit(ByteBuffer.wrap(bytes("x")), (result, failure) -> here("event loop"));
             a.log().onStatus(status -> here("status"));
             a.node().events().subscribe(event -> here("event"));
-            TestCluster.await("the leader's callbacks: " + threads, () -> threads.keySet()
+            Await.until("the leader's callbacks: " + threads, () -> threads.keySet()
                     .containsAll(Set.of("leadership", "task", "event loop", "status")));
             a.log().handOver().get(20, TimeUnit.SECONDS);
-            TestCluster.await("all callbacks: " + threads, () -> threads.size() == 14);
+            Await.until("all callbacks: " + threads, () -> threads.size() == 14);
         } finally {
             watch.close();
             task.close();
@@ -150,7 +151,7 @@ class CallbackRulesTest {
         for (Map.Entry<String, StateMachine> machine : machines.entrySet()) {
             ReplicatedLog log = a.node().join(GroupId.of(machine.getKey()), machine.getValue());
             log.submit(bytes("x"));
-            TestCluster.await(machine.getKey() + " stops it", () -> log.status().role() == Role.FAULTED);
+            Await.until(machine.getKey() + " stops it", () -> log.status().role() == Role.FAULTED);
             assertThat(log.status().fault()).containsIgnoringCase("of " + machine.getKey());
         }
         assertThat(a.log().submit(bytes("x"))).succeedsWithin(LONG);
@@ -215,10 +216,10 @@ class CallbackRulesTest {
                     answers.add(node.log().submit(bytes("x")));
                     answers.add(node.log().read(Consistency.LINEARIZABLE, () -> 1));
                 });
-                TestCluster.await(callback.getKey() + " is called", () -> answers.size() >= 2);
+                Await.until(callback.getKey() + " is called", () -> answers.size() >= 2);
                 assertThat(answers).allSatisfy(answer -> assertThat(answer).succeedsWithin(LONG));
                 callback.getValue().accept(node, node.node()::close);
-                TestCluster.await(callback.getKey() + " closes the node", () -> noThreadOf(callback.getKey()));
+                Await.until(callback.getKey() + " closes the node", () -> noThreadOf(callback.getKey()));
             }
         }
     }
@@ -243,7 +244,7 @@ class CallbackRulesTest {
                 throw new AssertionError("of the task");
             }
         });
-        TestCluster.await("it runs again", () -> runs.get() >= 3);
+        Await.until("it runs again", () -> runs.get() >= 3);
         task.close();
         assertThat(text(log.submit(bytes("x")).get(20, TimeUnit.SECONDS))).isEqualTo("1");
     }

@@ -6,6 +6,7 @@ import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.Role;
 import dev.handover.replication.TestCluster.Journal;
@@ -148,7 +149,7 @@ class CallbacksTest {
                 .join());
         own.set(waiting);
         CompletableFuture<byte[]> answer = waiting.submit(bytes("x"));
-        TestCluster.await("it stops", () -> waiting.status().role() == Role.FAULTED);
+        Await.until("it stops", () -> waiting.status().role() == Role.FAULTED);
         assertThat(waiting.status().fault()).contains("must not wait");
         assertThat(answer).failsWithin(LONG);
         assertThat(a.log().submit(bytes("y"))).succeedsWithin(LONG);
@@ -210,7 +211,7 @@ class CallbacksTest {
     @Test
     void shouldSayNoAtOnceWhenALeadershipIsAskedForInACallback() throws Exception {
         ReplicatedLog log = log();
-        TestCluster.await("it leads", () -> log.leadership().confirmed(LONG) != null);
+        Await.until("it leads", () -> log.leadership().confirmed(LONG) != null);
         assertThat(inStage(log, r -> log.leadership().confirmed(LONG) == null))
                 .succeedsWithin(Duration.ofSeconds(15))
                 .isEqualTo(true);

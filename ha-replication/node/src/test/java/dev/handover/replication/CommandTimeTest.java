@@ -2,6 +2,7 @@ package dev.handover.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.replication.TestCluster.Journal;
 import dev.handover.replication.TestCluster.Running;
 import java.nio.ByteBuffer;
@@ -52,7 +53,7 @@ class CommandTimeTest {
     private static void awaitRest(Running node) throws InterruptedException {
         NodeRuntime runtime = node.node().runtime();
         Replica replica = runtime.replica(TestCluster.GROUP);
-        TestCluster.await("node " + node.node().id() + " rests", () -> {
+        Await.until("node " + node.node().id() + " rests", () -> {
             CompletableFuture<Boolean> ticked = new CompletableFuture<>();
             runtime.loop().run(() -> ticked.complete(replica.isTicked()));
             return !ticked.join();

@@ -7,6 +7,7 @@ import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.Role;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.event.HaEvent;
@@ -108,7 +109,7 @@ class CopiedDirectoryTest {
 
     private String faultOf(String id) throws InterruptedException {
         Running node = cluster.start(id);
-        TestCluster.await("the replica stops itself", () -> node.log().status().role() == Role.FAULTED);
+        Await.until("the replica stops itself", () -> node.log().status().role() == Role.FAULTED);
         String fault = String.valueOf(node.log().status().fault());
         cluster.running.remove(id).node().close();
         return fault;
@@ -116,12 +117,11 @@ class CopiedDirectoryTest {
 
     private void awaitNoteOf(long index) throws Exception {
         try (ConfigurationStore store = cluster.store.connect()) {
-            TestCluster.await(
-                    "the store knows that " + index + " is committed", () -> CommittedPosition.read(store, GROUP)
-                            .join()
-                            .filter(noted -> noted.index() >= index
-                                    && noted.address().matches(".+:[0-9]+")) // where a restore looks for the leader
-                            .isPresent());
+            Await.until("the store knows that " + index + " is committed", () -> CommittedPosition.read(store, GROUP)
+                    .join()
+                    .filter(noted -> noted.index() >= index
+                            && noted.address().matches(".+:[0-9]+")) // where a restore looks for the leader
+                    .isPresent());
         }
     }
 
@@ -170,7 +170,7 @@ class CopiedDirectoryTest {
         assertThatThrownBy(() -> OfflineLog.readDespiteDamage(directory.resolve("b/g")))
                 .hasMessageContaining("It was copied while its node was running");
         Running b = cluster.start("b");
-        TestCluster.await("the copy is found", () -> !damage(b).isEmpty());
+        Await.until("the copy is found", () -> !damage(b).isEmpty());
         assertThat(damage(b))
                 .singleElement()
                 .asString()
@@ -232,7 +232,7 @@ class CopiedDirectoryTest {
         assertThat(faultOf("b"))
                 .contains("rolled back or copied", "Start this node with an empty data directory", "in sync: [a]");
         cluster.start("a").log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
-        TestCluster.await(
+        Await.until(
                 "a leads alone",
                 () -> cluster.store.configuration(GROUP).orElseThrow().inSync().size() == 1);
         Running b = cluster.start("b"); // a copy of a replica that is not in sync lacks nothing that it is asked for

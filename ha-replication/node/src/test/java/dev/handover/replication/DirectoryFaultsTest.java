@@ -7,6 +7,7 @@ import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
@@ -102,7 +103,7 @@ class DirectoryFaultsTest {
     }
 
     private static String found(Running node, StorageFinding finding) throws InterruptedException {
-        TestCluster.await(String.valueOf(finding), () -> all(node, finding).size() == 1);
+        Await.until(String.valueOf(finding), () -> all(node, finding).size() == 1);
         return all(node, finding).get(0);
     }
 
@@ -116,7 +117,7 @@ class DirectoryFaultsTest {
     }
 
     private static String fault(Running node) throws InterruptedException {
-        TestCluster.await("the replica stops itself", () -> node.events().stream()
+        Await.until("the replica stops itself", () -> node.events().stream()
                 .anyMatch(HaEvent.ReplicaFaulted.class::isInstance));
         return node.events().stream()
                 .filter(HaEvent.ReplicaFaulted.class::isInstance)
@@ -247,13 +248,13 @@ class DirectoryFaultsTest {
         Running a = cluster.running.get("a");
         Running b = cluster.running.get("b");
         for (int count : new int[] {100, 200}) {
-            TestCluster.await(
+            Await.until(
                     "all applied",
                     () -> b.log().status().appliedIndex() >= a.log().status().commitIndex());
             b.log().snapshot().get(20, TimeUnit.SECONDS);
             submit(a, count / 2);
         }
-        TestCluster.await("the log begins later", () -> {
+        Await.until("the log begins later", () -> {
             try {
                 return !files(log("b"), ".segment").get(0).toString().endsWith("0000000000000000.segment");
             } catch (IOException e) {

@@ -6,6 +6,7 @@ import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.OverloadedException;
 import dev.handover.ReplicaFaultedException;
@@ -96,7 +97,7 @@ class DiskFaultsTest {
     }
 
     private static String fault(Running node) throws InterruptedException {
-        TestCluster.await(
+        Await.until(
                 "the replica stops itself",
                 () -> node.log().status().role() == Role.FAULTED
                         && !faults(node).isEmpty());
@@ -125,7 +126,7 @@ class DiskFaultsTest {
     }
 
     private static void leads(Running node) throws InterruptedException {
-        TestCluster.await(
+        Await.until(
                 node.log().status().self() + " leads", () -> node.log().status().role() == Role.LEADER);
     }
 
@@ -260,8 +261,7 @@ class DiskFaultsTest {
         leads(c);
         assertThat(c.log().status().configuration().reason()).endsWith("the own disk has no room");
         assertThat(found(a, StorageFinding.NO_ROOM).get(0)).contains("no more commands are taken", "bytes free");
-        TestCluster.await(
-                "b says so, too", () -> !found(b, StorageFinding.NO_ROOM).isEmpty());
+        Await.until("b says so, too", () -> !found(b, StorageFinding.NO_ROOM).isEmpty());
         assertThat(found(b, StorageFinding.NO_ROOM).get(0))
                 .contains("does not lead, and stops when what is left of its log's files is full", "bytes free");
         int before = Integer.parseInt(text(c.log().query(bytes("")).get(10, TimeUnit.SECONDS)));
@@ -286,11 +286,11 @@ class DiskFaultsTest {
                 .hasMessageContaining("the disk is nearly full; the command was not applied")
                 .hasMessageContaining("bytes free")
                 .hasMessageContaining("free space, and it goes on by itself");
-        TestCluster.await("the event", () -> !found(a, StorageFinding.NO_ROOM).isEmpty());
+        Await.until("the event", () -> !found(a, StorageFinding.NO_ROOM).isEmpty());
         assertThat(found(a, StorageFinding.NO_ROOM).get(0))
                 .contains("no more commands are taken", "bytes free", directory.toString());
         int before = Integer.parseInt(text(a.log().query(bytes("")).get(10, TimeUnit.SECONDS)));
-        TestCluster.await(
+        Await.until(
                 "b's event", () -> !found(both.get(1), StorageFinding.NO_ROOM).isEmpty());
         for (long begun = System.nanoTime(); System.nanoTime() - begun < 1_500_000_000L; ) { // three failure time-outs
             assertThat(text(a.log().query(bytes("")).get(10, TimeUnit.SECONDS))).isEqualTo(String.valueOf(before));
@@ -298,22 +298,21 @@ class DiskFaultsTest {
         assertThat(a.journal().leadership).hasSize(1);
         assertThat(a.log().status().role()).isEqualTo(Role.LEADER);
         // a busy machine may have kept b silent for 400 ms, after which it is removed and comes back
-        TestCluster.await("b is in sync", () -> inSync(a).size() == 2);
-        TestCluster.await("an incident", () -> !diskFull(a).isEmpty());
+        Await.until("b is in sync", () -> inSync(a).size() == 2);
+        Await.until("an incident", () -> !diskFull(a).isEmpty());
         assertThat(diskFull(a)).allMatch(Incident::isOpen);
         assertThat(diskFull(a).get(0).likeliestCause())
                 .hasValueSatisfying(clue -> assertThat(clue.cause()).isEqualTo(Clue.Cause.DISK));
 
         disk("a").room(Long.MAX_VALUE);
         disk("b").room(Long.MAX_VALUE);
-        TestCluster.await("room again", () -> {
+        Await.until("room again", () -> {
             CompletableFuture<byte[]> answer = a.log().submit(bytes("again"));
             return answer.handle((ok, failure) -> failure == null).join();
         });
-        TestCluster.await(
-                "the event", () -> !found(a, StorageFinding.ROOM_AGAIN).isEmpty());
+        Await.until("the event", () -> !found(a, StorageFinding.ROOM_AGAIN).isEmpty());
         assertThat(text(a.log().query(bytes("")).get(10, TimeUnit.SECONDS))).isEqualTo(String.valueOf(before + 1));
-        TestCluster.await("the incident is over", () -> diskFull(a).stream().noneMatch(Incident::isOpen));
+        Await.until("the incident is over", () -> diskFull(a).stream().noneMatch(Incident::isOpen));
     }
 
     @Test
@@ -323,10 +322,10 @@ class DiskFaultsTest {
         disk("b").room(1000);
         disk("a").room(1000);
         assertThat(fill(a, 200)).isInstanceOf(OverloadedException.class);
-        TestCluster.await("an incident", () -> !diskFull(a).isEmpty());
+        Await.until("an incident", () -> !diskFull(a).isEmpty());
         cluster.crash("b");
 
-        TestCluster.await("both causes", () -> diskFull(a).get(0).causes().stream()
+        Await.until("both causes", () -> diskFull(a).get(0).causes().stream()
                 .map(Clue::cause)
                 .toList()
                 .containsAll(List.of(Clue.Cause.DISK, Clue.Cause.PROCESS_ENDED)));
@@ -388,7 +387,7 @@ class DiskFaultsTest {
         allAnswered();
         assertThat(disk("a").waiting()).isPositive();
         assertThat(inSync(b)).containsExactly(b.log().status().self()); // it was the sick one, and is out
-        TestCluster.await("a learns it", () -> a.log().status().role() != Role.LEADER); // b may serve before that
+        Await.until("a learns it", () -> a.log().status().role() != Role.LEADER); // b may serve before that
         submit(b, 10);
         disk("a").letGo();
         a.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);

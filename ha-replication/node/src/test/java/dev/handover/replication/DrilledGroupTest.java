@@ -5,6 +5,7 @@ import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.DrillKind;
 import dev.handover.continuity.DrillOptions;
@@ -45,7 +46,7 @@ class DrilledGroupTest {
     }
 
     private Running leader() throws Exception {
-        TestCluster.await("a leader", () -> cluster.running.values().stream().anyMatch(DrilledGroupTest::leads));
+        Await.until("a leader", () -> cluster.running.values().stream().anyMatch(DrilledGroupTest::leads));
         return cluster.running.values().stream()
                 .filter(DrilledGroupTest::leads)
                 .findFirst()
@@ -81,7 +82,7 @@ class DrilledGroupTest {
         callers.forEach(Thread::start);
         try {
             for (int round = 0; round < rounds; round++) {
-                TestCluster.await("all know the leader", () -> cluster.running.values().stream()
+                Await.until("all know the leader", () -> cluster.running.values().stream()
                         .allMatch(running -> running.log().status().leader() != null));
                 DrillReport report = drill(leader().node(), DrillKind.HAND_OVER);
                 assertThat(report.outcome()).as("round %d: %s", round, report).isEqualTo(Outcome.PASSED);
@@ -130,15 +131,14 @@ class DrilledGroupTest {
         Continuity.of(nodes.get(0).node()).drill(DrillKind.EXIT, GROUP);
         exited.get(20, TimeUnit.SECONDS);
 
-        TestCluster.await( // a JVM that halts does not close its sockets at once
+        Await.until( // a JVM that halts does not close its sockets at once
                 "another node leads before the process is gone", () -> leads(nodes.get(1)) || leads(nodes.get(2)));
         cluster.crash("a");
-        TestCluster.await(
+        Await.until(
                 "the end is recorded",
                 () -> Continuity.of(nodes.get(1).node()).export().contains("drill ended"));
 
-        TestCluster.await(
-                "others may begin", () -> drills.status().join().obstacles().isEmpty());
+        Await.until("others may begin", () -> drills.status().join().obstacles().isEmpty());
         Proof killed = proof(nodes.get(1).node(), Failure.KILLED);
         assertThat(killed.state()).isEqualTo(Proof.State.MEASURED);
         assertThat(killed.drill()).isTrue();
@@ -155,7 +155,7 @@ class DrilledGroupTest {
                 builder.drills(DrillOptions.DEFAULTS.withSettle(Duration.ZERO)).attribute("version", "2");
         Running c = cluster.startInSync("c").get(0);
         Drills drills = Continuity.of(c.node()).drills();
-        TestCluster.await("it sees the others", () -> refusals(drills).contains("run different releases"));
+        Await.until("it sees the others", () -> refusals(drills).contains("run different releases"));
         c.node()
                 .events()
                 .publish(new HaEvent.ColourSwitch(
@@ -169,12 +169,11 @@ class DrilledGroupTest {
                         "green",
                         1,
                         ""));
-        TestCluster.await(
-                "it sees the switch", () -> refusals(drills).contains("blue-green switch of shop is in step"));
+        Await.until("it sees the switch", () -> refusals(drills).contains("blue-green switch of shop is in step"));
         c.node().drain().get(20, TimeUnit.SECONDS);
-        TestCluster.await("it drains", () -> refusals(drills).contains("node c drains"));
+        Await.until("it drains", () -> refusals(drills).contains("node c drains"));
         cluster.crash("b");
-        TestCluster.await("b is missing", () -> refusals(drills).contains("are missing: [b]"));
+        Await.until("b is missing", () -> refusals(drills).contains("are missing: [b]"));
     }
 
     private static String refusals(Drills drills) {

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.handover.Await;
 import dev.handover.Registration;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Journal;
@@ -187,13 +188,13 @@ class FailingCallbacksTest {
             node.node().events().subscribe(now -> fail(event, failure));
             registrations.add(node.log().leadership().listen(now -> fail(leadership, failure)));
         }
-        TestCluster.await("the leadership is told", () -> calls.entrySet().stream()
+        Await.until("the leadership is told", () -> calls.entrySet().stream()
                 .filter(entry -> entry.getKey().startsWith("leadership"))
                 .allMatch(entry -> entry.getValue().get() == 1));
         Running other = cluster.start("b");
         other.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
         node.log().transferTo(other.node().id()).get(30, TimeUnit.SECONDS);
-        TestCluster.await("every listener is called again: " + calls, () -> calls.values().stream()
+        Await.until("every listener is called again: " + calls, () -> calls.values().stream()
                 .allMatch(count -> count.get() >= 2));
     }
 
@@ -218,10 +219,10 @@ class FailingCallbacksTest {
                     .events()
                     .publish(new HaEvent.ReplicaFaulted(
                             Instant.now(), node.node().id(), TestCluster.GROUP, "of the test"));
-            TestCluster.await(
+            Await.until(
                     "both are logged",
                     () -> warnings(lines, "standStillInARead") == 1 && warnings(lines, "standStillInAListener") == 1);
-            TestCluster.await("time passes", new PassingTime(1500)::isOver);
+            Await.until("time passes", new PassingTime(1500)::isOver);
             assertThat(warnings(lines, "standStillInARead")).isOne();
             assertThat(warnings(lines, "standStillInAListener")).isOne();
         } finally {

@@ -7,6 +7,7 @@ import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.Repetitions;
@@ -157,7 +158,7 @@ class FailoverRecordsTest {
         HaNode node = cluster.running.get(awaitLeader(null)).node();
         List<String> expected = failovers(cluster.logs.durable(GROUP, node.id()), configurations);
 
-        TestCluster.await(
+        Await.until(
                 "seed " + seed + ": " + expected + " recorded, found " + recorded(node),
                 () -> written(node) >= expected.size());
 
@@ -182,7 +183,7 @@ class FailoverRecordsTest {
 
     private String awaitLeader(String except) throws Exception {
         List<String> found = new ArrayList<>();
-        TestCluster.await("a leader serves", () -> {
+        Await.until("a leader serves", () -> {
             cluster.running.forEach((name, running) -> {
                 if (running.log().status().role() == dev.handover.Role.LEADER && !name.equals(except)) {
                     found.add(name);

@@ -7,6 +7,7 @@ import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -398,7 +399,7 @@ class ForcedRecoveryTest {
     private void cOutOfSync() throws Exception {
         Running a = cluster.startInSync("a", "b", "c").get(0);
         a.log().submit(bytes("while c was in sync")).get(20, TimeUnit.SECONDS);
-        TestCluster.await(
+        Await.until(
                 "c has it", () -> cluster.running.get("c").journal().commands.contains("while c was in sync"));
         cluster.crash("c");
         a.log().submit(bytes("without c")).get(20, TimeUnit.SECONDS);

@@ -1,9 +1,9 @@
 package dev.handover.replication;
 
 import static dev.handover.replication.TestCluster.LONG;
-import static dev.handover.replication.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.Role;
@@ -54,7 +54,7 @@ class GroupLeadershipTest {
     }
 
     private static Leadership.Leading leading(Running node) throws Exception {
-        await(
+        Await.until(
                 "it leads",
                 () -> node.log().leadership().current() instanceof Leadership.Leading leading && leading.isValid());
         return (Leadership.Leading) node.log().leadership().current();
@@ -90,7 +90,7 @@ class GroupLeadershipTest {
             valid = first.isValid();
         } while (valid && askedNanos - cutNanos <= TimeUnit.MILLISECONDS.toNanos(leaseMillis));
         assertThat(valid).isFalse();
-        await(
+        Await.until(
                 "another one leads",
                 () -> nodes.get(1).log().status().role() == Role.LEADER
                         || nodes.get(2).log().status().role() == Role.LEADER);
@@ -111,7 +111,7 @@ class GroupLeadershipTest {
                 .heartbeat(Duration.ofSeconds(1))
                 .readLeases(Duration.ofSeconds(60));
         Leadership.Leading first = leading(cluster.startInSync("a", "b", "c").get(0));
-        await("a lease", () -> {
+        Await.until("a lease", () -> {
             long before = appends.get();
             for (int i = 0; i < 20; i++) {
                 assertThat(first.isValid()).isTrue();
@@ -124,9 +124,9 @@ class GroupLeadershipTest {
     void shouldInterruptTheTaskOfACutOffLeaderBeforeTheNextOneBegins() throws Exception {
         List<Running> nodes = start(0);
         nodes.forEach(this::work);
-        await("the first works", () -> course.equals(List.of("a begins")));
+        Await.until("the first works", () -> course.equals(List.of("a begins")));
         cutOffTheFirst();
-        await("another one works", () -> course.size() == 3);
+        Await.until("another one works", () -> course.size() == 3);
         assertThat(course.subList(0, 2)).containsExactly("a begins", "a ends");
         assertThat(course.get(2)).isIn("b begins", "c begins");
     }
@@ -154,11 +154,11 @@ class GroupLeadershipTest {
     void shouldMoveTheTaskWithATransfer() throws Exception {
         List<Running> nodes = start(0);
         nodes.forEach(this::work);
-        await("the first works", () -> course.equals(List.of("a begins")));
+        Await.until("the first works", () -> course.equals(List.of("a begins")));
         registrations.get(0).close(); // its task has ended on return
         assertThat(course).containsExactly("a begins", "a ends");
         nodes.get(0).log().transferTo(NodeId.of("c")).get(LONG.toSeconds(), TimeUnit.SECONDS);
-        await("the target works", () -> course.equals(List.of("a begins", "a ends", "c begins")));
+        Await.until("the target works", () -> course.equals(List.of("a begins", "a ends", "c begins")));
     }
 
     @Test
@@ -169,7 +169,7 @@ class GroupLeadershipTest {
         registrations.add(nodes.get(0).log().leadership().runWhileLeading(leading -> {
             throw new IllegalStateException("as the test wants it");
         }));
-        await("another one works", () -> course.size() == 1);
+        Await.until("another one works", () -> course.size() == 1);
         assertThat(course.get(0)).isIn("b begins", "c begins");
     }
 
@@ -178,12 +178,12 @@ class GroupLeadershipTest {
         Running only = start(0).get(0);
         List<Leadership> told = new CopyOnWriteArrayList<>();
         Registration registration = only.log().leadership().listen(told::add);
-        await("told", () -> !told.isEmpty() && told.get(told.size() - 1) instanceof Leadership.Leading);
+        Await.until("told", () -> !told.isEmpty() && told.get(told.size() - 1) instanceof Leadership.Leading);
         only.log().close();
-        await("told the end", () -> !(told.get(told.size() - 1) instanceof Leadership.Leading));
+        Await.until("told the end", () -> !(told.get(told.size() - 1) instanceof Leadership.Leading));
         registration.close();
         registration.close();
-        await("no thread is left", () -> Thread.getAllStackTraces().keySet().stream()
+        Await.until("no thread is left", () -> Thread.getAllStackTraces().keySet().stream()
                 .noneMatch(thread -> thread.getName().equals("handover-g-leadership")));
     }
 }

@@ -6,6 +6,7 @@ import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Role;
 import dev.handover.replication.TestCluster.Running;
@@ -73,7 +74,7 @@ class HaNodeTest {
         a.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
         assertThat(a.journal().commands).containsExactly("1", "2");
         assertThat(get(a.log().submit(bytes("3")))).isEqualTo("3");
-        TestCluster.await(
+        Await.until(
                 "b sees both in sync",
                 () -> b.log().status().configuration().inSync().size() == 2);
         assertThat(cluster.store.configuration(GROUP).orElseThrow().leader().node())

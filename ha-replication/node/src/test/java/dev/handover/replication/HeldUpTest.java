@@ -5,6 +5,7 @@ import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.HandoverException;
 import dev.handover.NodeId;
@@ -102,7 +103,7 @@ class HeldUpTest {
                     .isInstanceOf(HandoverException.class);
         }
         go.countDown();
-        TestCluster.await(
+        Await.until(
                 "it goes on", () -> log.status().commitIndex() == log.status().appliedIndex());
         assertThat(log.submit(bytes("y"))).succeedsWithin(LONG);
     }
@@ -119,7 +120,7 @@ class HeldUpTest {
             futures.add(future);
         }
         for (CompletableFuture<byte[]> future : futures) { // who waits for a future may have to run its callbacks
-            TestCluster.await("the time-out is kept", future::isCompletedExceptionally);
+            Await.until("the time-out is kept", future::isCompletedExceptionally);
         }
     }
 
@@ -229,7 +230,7 @@ class HeldUpTest {
         CompletableFuture<Long> snapshot = log.snapshot();
         cluster.running.get("a").node().close();
         assertThat(List.of(blocked, read, snapshot)).allMatch(CompletableFuture::isCompletedExceptionally);
-        TestCluster.await("no thread is left", () -> Thread.getAllStackTraces().keySet().stream()
+        Await.until("no thread is left", () -> Thread.getAllStackTraces().keySet().stream()
                 .noneMatch(thread -> thread.getName().startsWith("handover-a-")));
     }
 }

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaClosedException;
@@ -60,7 +61,7 @@ class LifeCycleTest {
         assertThat(threadsOf("threads")).hasSizeBetween(6, 8);
         a.node().close();
         a.node().close();
-        TestCluster.await("no thread left", () -> threadsOf("threads").isEmpty());
+        Await.until("no thread left", () -> threadsOf("threads").isEmpty());
         assertThatThrownBy(() -> a.node().join(GROUP, new Journal())).isInstanceOf(ReplicaClosedException.class);
     }
 
@@ -70,7 +71,7 @@ class LifeCycleTest {
         Running a = cluster.start("recovering");
         assertThat(a.log().status().role()).isEqualTo(Role.RECOVERING);
         a.node().close();
-        TestCluster.await("no thread left", () -> threadsOf("recovering").isEmpty());
+        Await.until("no thread left", () -> threadsOf("recovering").isEmpty());
     }
 
     @Test
@@ -187,7 +188,7 @@ class LifeCycleTest {
         CompletableFuture<Void> closed =
                 a.log().submit(bytes("x")).thenRun(() -> a.node().close());
         closed.get(10, TimeUnit.SECONDS);
-        TestCluster.await("no thread left", () -> threadsOf("own").isEmpty());
+        Await.until("no thread left", () -> threadsOf("own").isEmpty());
     }
 
     @Test
@@ -222,7 +223,7 @@ class LifeCycleTest {
         List<Running> nodes = cluster.startInSync("a", "b");
         nodes.get(1).node().close();
         List<HaEvent> events = nodes.get(0).events();
-        TestCluster.await("b is gone", () -> events.stream().anyMatch(LifeCycleTest::isLoss));
+        Await.until("b is gone", () -> events.stream().anyMatch(LifeCycleTest::isLoss));
         HaEvent left = events.stream()
                 .filter(event -> event instanceof HaEvent.ConfigurationChanged changed
                         && changed.configuration().inSync().size() == 1)
@@ -241,13 +242,13 @@ class LifeCycleTest {
         List<Running> nodes = cluster.startInSync("a", "b");
         List<GroupStatus> seen = new CopyOnWriteArrayList<>();
         nodes.get(1).log().onStatus(seen::add);
-        TestCluster.await("status as it is", () -> !seen.isEmpty());
+        Await.until("status as it is", () -> !seen.isEmpty());
         assertThat(seen.get(0).role()).isEqualTo(Role.FOLLOWER);
         assertThat(seen.get(0).leader()).isEqualTo(NodeId.of("a"));
         cluster.crash("a");
-        TestCluster.await("b leads", () -> seen.stream().anyMatch(status -> status.role() == Role.LEADER));
+        Await.until("b leads", () -> seen.stream().anyMatch(status -> status.role() == Role.LEADER));
         List<HaEvent> events = nodes.get(1).events();
-        TestCluster.await("b serves", () -> events.stream()
+        Await.until("b serves", () -> events.stream()
                 .anyMatch(e -> e instanceof HaEvent.TakeOver t && t.step() == TakeOverStep.SERVING));
         List<TakeOverStep> steps = events.stream()
                 .filter(HaEvent.TakeOver.class::isInstance)
@@ -265,7 +266,7 @@ class LifeCycleTest {
             nodes.get(0).log().submit(bytes("c" + i)).get(10, TimeUnit.SECONDS);
         }
         cluster.crash("a");
-        TestCluster.await("b is told", () -> !nodes.get(1).journal().leadership.isEmpty());
+        Await.until("b is told", () -> !nodes.get(1).journal().leadership.isEmpty());
         assertThat(nodes.get(1).journal().leadership).containsExactly("leader 3 after 50");
     }
 
@@ -286,7 +287,7 @@ class LifeCycleTest {
         cluster.startInSync("a");
         cluster.settings = builder -> builder.cluster("other").commandTimeout(Duration.ofMillis(200));
         Running stranger = cluster.start("b");
-        TestCluster.await("b has seen the group", () -> stranger.log().status().configuration() != null);
+        Await.until("b has seen the group", () -> stranger.log().status().configuration() != null);
         assertThatThrownBy(() -> stranger.log().submit(bytes("x")).get(10, TimeUnit.SECONDS))
                 .hasMessageContaining("not applied");
         assertThat(cluster.store.configuration(GROUP).orElseThrow().inSync()).hasSize(1);

@@ -7,6 +7,7 @@ import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.ReplicaFaultedException;
 import dev.handover.Role;
 import dev.handover.replication.TestCluster.Running;
@@ -54,7 +55,7 @@ class LostDirectoryTest {
     }
 
     private static String faultOf(Running node) throws InterruptedException {
-        TestCluster.await("the replica stops itself", () -> node.log().status().role() == Role.FAULTED);
+        Await.until("the replica stops itself", () -> node.log().status().role() == Role.FAULTED);
         return String.valueOf(node.log().status().fault());
     }
 

@@ -4,6 +4,7 @@ import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.HandoverException;
 import dev.handover.Role;
@@ -67,7 +68,7 @@ class LostThreadTest {
         CompletableFuture<byte[]> command = a.log().submit(bytes("y"));
         asked.countDown();
         for (ReplicatedLog log : new ReplicatedLog[] {a.log(), other}) {
-            TestCluster.await("it stops", () -> log.status().role() == Role.FAULTED);
+            Await.until("it stops", () -> log.status().role() == Role.FAULTED);
             assertThat(log.status().fault()).contains("handover-a-" + name, "of the test", "restart");
             assertThat(log.submit(bytes("z")))
                     .failsWithin(LONG)
@@ -75,7 +76,7 @@ class LostThreadTest {
                     .havingRootCause()
                     .isInstanceOf(HandoverException.class);
         }
-        TestCluster.await("every caller has an answer", () -> read.isDone() && command.isDone());
+        Await.until("every caller has an answer", () -> read.isDone() && command.isDone());
         assertThat(threads).containsExactly("handover-a-apply");
     }
 }

@@ -5,6 +5,7 @@ import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.replication.storage.FaultyDisk;
 import dev.handover.replication.storage.JournalProbe;
@@ -262,7 +263,7 @@ final class ManyLogs implements AutoCloseable {
     /** Sends no more, and waits until everything is answered. */
     void finish() throws InterruptedException {
         stop();
-        TestCluster.await("all is answered", () -> groups.stream().allMatch(group -> group.onTheWay.get() == 0));
+        Await.until("all is answered", () -> groups.stream().allMatch(group -> group.onTheWay.get() == 0));
     }
 
     /** In the middle of the load. */
@@ -277,7 +278,7 @@ final class ManyLogs implements AutoCloseable {
 
     void awaitMore(int count) throws InterruptedException {
         int enough = acknowledgements() + count;
-        TestCluster.await(count + " more are acknowledged", () -> acknowledgements() >= enough);
+        Await.until(count + " more are acknowledged", () -> acknowledgements() >= enough);
     }
 
     /** How many logs depend on a journal. */
@@ -292,7 +293,7 @@ final class ManyLogs implements AutoCloseable {
 
     /** Under load: many depend on the same journal, another one than that; tells which. */
     UUID awaitJournal(UUID other) throws InterruptedException {
-        TestCluster.await("many logs depend on a journal", () -> manyDependOn(other) != null);
+        Await.until("many logs depend on a journal", () -> manyDependOn(other) != null);
         return manyDependOn(other);
     }
 

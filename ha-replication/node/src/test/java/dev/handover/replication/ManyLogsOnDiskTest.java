@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.OverloadedException;
 import dev.handover.Repetitions;
@@ -134,9 +135,9 @@ class ManyLogsOnDiskTest {
     @Test
     void shouldNotWriteFilesInAdvanceWhileTheDiskHasPlentyOfRoomAndRefuseCommandsBeforeItIsFull() throws Exception {
         ManyLogs a = busy(64L << 30);
-        TestCluster.await("files without room of their own", () -> Collections.frequency(files(a), true) > GROUPS);
+        Await.until("files without room of their own", () -> Collections.frequency(files(a), true) > GROUPS);
         a.disk().room(60 << 20);
-        TestCluster.await("all are refused", () -> a.groups.stream().allMatch(group -> group.failure() != null));
+        Await.until("all are refused", () -> a.groups.stream().allMatch(group -> group.failure() != null));
         a.finish();
         for (ManyLogs.Group group : a.groups) {
             assertThat(group.failure())
@@ -148,7 +149,7 @@ class ManyLogsOnDiskTest {
         }
         a.disk().room(64L << 30);
         for (ManyLogs.Group group : a.groups) {
-            TestCluster.await("it goes on by itself", () -> group.log()
+            Await.until("it goes on by itself", () -> group.log()
                     .submit(TestCluster.bytes("1000000 again"))
                     .handle((answer, reason) -> {
                         if (reason != null) {
@@ -167,7 +168,7 @@ class ManyLogsOnDiskTest {
     void shouldWriteFilesInAdvanceWhereTheDiskHasLittleRoom() throws Exception {
         ManyLogs a = busy(1000 << 20);
         int before = files(a).size();
-        TestCluster.await("new files", () -> files(a).size() > before + 2 * GROUPS);
+        Await.until("new files", () -> files(a).size() > before + 2 * GROUPS);
         assertThat(files(a)).doesNotContain(true);
         a.finish();
         a.nothingIsLost();
@@ -205,11 +206,11 @@ class ManyLogsOnDiskTest {
         a.load();
         UUID journal = a.awaitJournal(null);
         a.finish();
-        TestCluster.await("no log depends on the journal", () -> a.dependents() == 0);
+        Await.until("no log depends on the journal", () -> a.dependents() == 0);
         a.load();
         assertThat(a.awaitJournal(null)).as("the same one is used again").isEqualTo(journal);
         a.finish();
-        TestCluster.await("no log depends on the journal", () -> a.dependents() == 0);
+        Await.until("no log depends on the journal", () -> a.dependents() == 0);
         a.crash();
         a.start();
         a.nothingIsLost();
@@ -237,7 +238,7 @@ class ManyLogsOnDiskTest {
             journal = a.awaitJournal(journal);
             Path file = JournalProbe.file(a.home(), journal);
             int laps = 3 * round;
-            TestCluster.await("several laps", () -> JournalProbe.lap(file) > laps);
+            Await.until("several laps", () -> JournalProbe.lap(file) > laps);
             a.awaitMore(1000); // in the midst of one
             a.crash();
             assertThat(a.dependents()).isGreaterThanOrEqualTo(JournaledLogs.MANY);
@@ -253,11 +254,11 @@ class ManyLogsOnDiskTest {
         ManyLogs a = node("a", groups, SMALL_JOURNAL_BYTES);
         a.load();
         Path file = JournalProbe.file(a.home(), a.awaitJournal(null));
-        TestCluster.await("all depend on it", () -> a.dependents() == groups);
+        Await.until("all depend on it", () -> a.dependents() == groups);
         long next = JournalProbe.lap(file) + 1;
-        TestCluster.await("another lap", () -> JournalProbe.lap(file) >= next);
+        Await.until("another lap", () -> JournalProbe.lap(file) >= next);
         a.disk().stall(SEGMENTS, Operation.FORCE);
-        TestCluster.await("those of many logs are forced", () -> {
+        Await.until("those of many logs are forced", () -> {
             List<String> threads = a.disk().waiting(SEGMENTS);
             boolean many =
                     threads.stream().filter(name -> name.contains("-disk")).count() > groups / 2;
@@ -269,7 +270,7 @@ class ManyLogsOnDiskTest {
         long lap = JournalProbe.lap(file);
         int more = a.disk().forces(JOURNALS) + 2;
         a.disk().letGo();
-        TestCluster.await("other frames", () -> a.disk().forces(JOURNALS) >= more);
+        Await.until("other frames", () -> a.disk().forces(JOURNALS) >= more);
         assertThat(JournalProbe.lap(file)).isEqualTo(lap);
         a.finish();
         a.nothingIsLost();
@@ -294,10 +295,10 @@ class ManyLogsOnDiskTest {
         a.load(some);
         UUID journal = a.awaitJournal(null);
         a.disk().fail(JOURNALS, EIO, Operation.FORCE);
-        TestCluster.await("the force fails", () -> a.disk().failed() > 0);
+        Await.until("the force fails", () -> a.disk().failed() > 0);
         a.disk().heal();
         int enough = a.acknowledgements() + 2000;
-        TestCluster.await(
+        Await.until(
                 "some end, or all go on",
                 () -> a.acknowledgements() >= enough || some.stream().anyMatch(ManyLogsOnDiskTest::isFaulted));
         a.finish();
@@ -337,7 +338,7 @@ class ManyLogsOnDiskTest {
     /** The one that the logs of the node depend on, and this one, too. */
     private static UUID awaitJournalOf(ManyLogs node, ManyLogs.Group group) throws Exception {
         UUID journal = node.awaitJournal(null);
-        TestCluster.await("it depends on it, too", () -> journal.equals(group.journal()));
+        Await.until("it depends on it, too", () -> journal.equals(group.journal()));
         return journal;
     }
 
@@ -352,7 +353,7 @@ class ManyLogsOnDiskTest {
         a.disk().stall(SEGMENTS, Operation.WRITE);
         large.fillers(1000); // nothing of that length is held back
 
-        TestCluster.await("both at the same time", () -> {
+        Await.until("both at the same time", () -> {
             if (a.disk().waiting(SEGMENTS).isEmpty()) {
                 a.disk().letOneGo(JOURNALS);
                 return false;
@@ -398,10 +399,10 @@ class ManyLogsOnDiskTest {
         a.load();
         UUID journal = awaitJournalOf(a, victim);
         fail(a, victim, Operation.WRITE);
-        TestCluster.await("the write fails", () -> isFaulted(victim));
+        Await.until("the write fails", () -> isFaulted(victim));
         UUID next = a.awaitJournal(journal);
         long lap = JournalProbe.lap(JournalProbe.file(a.home(), journal));
-        TestCluster.await("several laps", () -> JournalProbe.lap(JournalProbe.file(a.home(), next)) > 3);
+        Await.until("several laps", () -> JournalProbe.lap(JournalProbe.file(a.home(), next)) > 3);
         a.finish();
         assertThat(a.groups.stream().filter(group -> group.failure() != null)).containsExactly(victim);
         isRefused(victim, SEGMENTS + " failed: " + EIO);
@@ -424,9 +425,9 @@ class ManyLogsOnDiskTest {
             ManyLogs.Group victim = a.groups.get(round);
             journal = a.awaitJournal(journal);
             UUID present = journal;
-            TestCluster.await("it depends on it, too", () -> present.equals(victim.journal()));
+            Await.until("it depends on it, too", () -> present.equals(victim.journal()));
             fail(a, victim, Operation.WRITE);
-            TestCluster.await("the write fails", () -> isFaulted(victim) && victim.failure() != null);
+            Await.until("the write fails", () -> isFaulted(victim) && victim.failure() != null);
             a.disk().heal();
             assertThat(victim.journal()).isEqualTo(journal);
             victim.log().close();
@@ -448,19 +449,19 @@ class ManyLogsOnDiskTest {
         List<ManyLogs.Group> others = a.groups.subList(4, a.groups.size());
         a.load();
         UUID journal = a.awaitJournal(null);
-        TestCluster.await("all depend on it", () -> a.groups.stream().allMatch(each -> journal.equals(each.journal())));
+        Await.until("all depend on it", () -> a.groups.stream().allMatch(each -> journal.equals(each.journal())));
         victims.forEach(each -> each.fillers(850)); // too long to be held back: forced for themselves
-        TestCluster.await("a helper forces the journal", () -> hang(a));
+        Await.until("a helper forces the journal", () -> hang(a));
         victims.forEach(victim -> fail(a, victim, Operation.FORCE));
         a.disk().letGo(SEGMENTS);
-        TestCluster.await("a force fails", () -> a.disk().failed() > 0);
+        Await.until("a force fails", () -> a.disk().failed() > 0);
         assertThat(isSoon(() -> victims.stream().anyMatch(ManyLogsOnDiskTest::isFaulted)))
                 .as("the journal is retired while it is forced for others")
                 .isFalse();
         a.disk().letGo();
-        TestCluster.await("told then", () -> victims.stream().anyMatch(ManyLogsOnDiskTest::isFaulted));
+        Await.until("told then", () -> victims.stream().anyMatch(ManyLogsOnDiskTest::isFaulted));
         int enough = a.acknowledgements() + 2000;
-        TestCluster.await(
+        Await.until(
                 "the others go on, or end",
                 () -> a.acknowledgements() >= enough || others.stream().anyMatch(ManyLogsOnDiskTest::isFaulted));
         assertThat(others).noneMatch(ManyLogsOnDiskTest::isFaulted);
@@ -505,7 +506,7 @@ class ManyLogsOnDiskTest {
             a.start();
             a.load();
             a.awaitMore(3000);
-            TestCluster.await("it is told", () -> !lines.list.isEmpty());
+            Await.until("it is told", () -> !lines.list.isEmpty());
             a.awaitMore(3000);
             a.finish();
         } finally {
@@ -551,17 +552,17 @@ class ManyLogsOnDiskTest {
         ManyLogs a = node("a", GROUPS, JOURNAL_BYTES);
         a.disk().stall(JOURNALS, Operation.WRITE);
         a.load();
-        TestCluster.await("the journal is being made", () -> a.disk().waiting() > 0);
+        Await.until("the journal is being made", () -> a.disk().waiting() > 0);
         assertThat(makesAJournal()).isTrue();
         assertThat(JournalProbe.isFree(a.home())).isFalse();
         a.finish();
         Thread closer = new Thread(a::close, "closer");
         closer.start();
-        TestCluster.await("the disk thread comes to its end", () -> JournalProbe.isFree(a.home()));
+        Await.until("the disk thread comes to its end", () -> JournalProbe.isFree(a.home()));
         a.disk().letGo();
         closer.join(20_000);
         assertThat(closer.isAlive()).isFalse();
-        TestCluster.await("nobody is at it any more", () -> !makesAJournal());
+        Await.until("nobody is at it any more", () -> !makesAJournal());
         assertThat(JournalProbe.journals(a.home())).isEmpty();
 
         a.start();

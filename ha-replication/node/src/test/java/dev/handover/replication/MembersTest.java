@@ -7,6 +7,7 @@ import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.MembershipRefusedException;
 import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
@@ -57,13 +58,13 @@ class MembersTest {
         assertThat(inSync(a)).isEqualTo(nodes("a", "b"));
         assertThat(removed.redundancy().level()).as("nobody is missed").isEqualTo(Redundancy.Level.FULL);
         Running c = cluster.running.get("c");
-        TestCluster.await("c knows", () -> c.log().status().role() == Role.LEARNER);
+        Await.until("c knows", () -> c.log().status().role() == Role.LEARNER);
         c.node().close();
         cluster.running.remove("c");
         cluster.logs.wipe(GROUP, NodeId.of("c"));
 
         Running again = cluster.start("c");
-        TestCluster.await("c has come", () -> again.log().status().role() == Role.LEARNER);
+        Await.until("c has come", () -> again.log().status().role() == Role.LEARNER);
         for (int i = 0; i < 50; i++) {
             a.log().submit(bytes("y" + i)).get(20, TimeUnit.SECONDS);
         }
@@ -74,7 +75,7 @@ class MembersTest {
         again.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
         assertThat(inSync(a)).isEqualTo(nodes("a", "b", "c"));
         assertThat(again.log().status().self().logId()).isNotEqualTo(before.logId());
-        TestCluster.await("c has everything", () -> again.journal().commands.size() == 51);
+        Await.until("c has everything", () -> again.journal().commands.size() == 51);
     }
 
     @Test
@@ -83,9 +84,9 @@ class MembersTest {
         Running a = cluster.startInSync("a", "b").get(0);
         Running b = cluster.running.get("b");
         a.log().submit(bytes("x")).get(20, TimeUnit.SECONDS);
-        TestCluster.await("b has it", () -> b.journal().commands.contains("x"));
+        Await.until("b has it", () -> b.journal().commands.contains("x"));
         a.log().removeMember(NodeId.of("b")).get(20, TimeUnit.SECONDS);
-        TestCluster.await("b knows", () -> b.log().status().configuration().isRemoved(NodeId.of("b")));
+        Await.until("b knows", () -> b.log().status().configuration().isRemoved(NodeId.of("b")));
 
         for (CompletableFuture<byte[]> asked :
                 List.of(b.log().submit(bytes("y")), b.log().query(bytes("x")))) {
@@ -102,7 +103,7 @@ class MembersTest {
         a.log().admitMember(NodeId.of("b")).get(20, TimeUnit.SECONDS);
         b.log().awaitInSync(LONG).get(60, TimeUnit.SECONDS);
         b.log().submit(bytes("z")).get(20, TimeUnit.SECONDS);
-        TestCluster.await("b applies it, too", () -> b.journal().commands.equals(List.of("x", "z")));
+        Await.until("b applies it, too", () -> b.journal().commands.equals(List.of("x", "z")));
     }
 
     @Test
@@ -110,7 +111,7 @@ class MembersTest {
         cluster.settings = builder -> builder.attribute(MemberAttributes.COLOUR, "blue");
         HaNode a = cluster.start("a").node();
         HaNode b = cluster.start("b").node();
-        TestCluster.await(
+        Await.until(
                 "both know both",
                 () -> a.members().size() == 2
                         && a.members().equals(b.members())
@@ -119,7 +120,7 @@ class MembersTest {
         assertThat(a.members()).allSatisfy(member -> assertThat(member.attributes())
                 .containsExactlyEntriesOf(Map.of("colour", "blue")));
         cluster.running.remove("b").node().close();
-        TestCluster.await("b is known to have gone", () -> a.members().size() == 1);
+        Await.until("b is known to have gone", () -> a.members().size() == 1);
     }
 
     @Test
@@ -138,7 +139,7 @@ class MembersTest {
         assertThat(replaced.logId()).isNotEqualTo(old.logId());
         assertThat(a.log().status().configuration().isInSync(replaced)).isTrue();
         assertThat(a.log().status().configuration().isInSync(old)).isFalse();
-        TestCluster.await("b has everything", () -> b.journal().commands.contains("x"));
+        Await.until("b has everything", () -> b.journal().commands.contains("x"));
         a.node().close();
         cluster.running.remove("a");
         b.log().submit(bytes("z")).get(20, TimeUnit.SECONDS); // it may even lead: what it has is the group's
@@ -181,8 +182,7 @@ class MembersTest {
         Running far = cluster.start("far");
         far.log().awaitLeader(LONG).get(30, TimeUnit.SECONDS);
         a.log().submit(bytes("x")).get(20, TimeUnit.SECONDS);
-        TestCluster.await(
-                "it has what is committed", () -> far.journal().commands.contains("x"));
+        Await.until("it has what is committed", () -> far.journal().commands.contains("x"));
         assertThat(text(far.log().query(bytes("x"), Consistency.LOCAL).get(20, TimeUnit.SECONDS)))
                 .isEqualTo("true");
         assertThat(text(far.log().query(bytes("x")).get(20, TimeUnit.SECONDS)))
@@ -190,13 +190,13 @@ class MembersTest {
                 .isEqualTo("true");
 
         cluster.crash("b");
-        TestCluster.await("a is alone", () -> inSync(a).equals(nodes("a")));
+        Await.until("a is alone", () -> inSync(a).equals(nodes("a")));
         for (int i = 0; i < 50; i++) {
             a.log().submit(bytes("y" + i)).get(20, TimeUnit.SECONDS);
         }
         assertThat(inSync(a)).isEqualTo(nodes("a"));
         cluster.crash("a");
-        TestCluster.await("it misses its leader", () -> far.log().status().leader() == null);
+        Await.until("it misses its leader", () -> far.log().status().leader() == null);
         assertThat(far.log().status().role()).isEqualTo(Role.LEARNER);
         assertThat(far.events()).noneMatch(HaEvent.TakeOver.class::isInstance);
         assertThat(text(far.log().query(bytes("x"), Consistency.LOCAL).get(20, TimeUnit.SECONDS)))
@@ -204,6 +204,6 @@ class MembersTest {
         cluster.settings = builder -> {};
         Running back = cluster.start("a");
         back.log().submit(bytes("z")).get(20, TimeUnit.SECONDS);
-        TestCluster.await("it follows again", () -> far.journal().commands.contains("z"));
+        Await.until("it follows again", () -> far.journal().commands.contains("z"));
     }
 }

@@ -7,6 +7,7 @@ import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.replication.TestCluster.Running;
@@ -104,7 +105,7 @@ class OnDiskTest {
             end--;
         }
         long needed = end;
-        TestCluster.await("b seals its log", () -> mark(directory.resolve("b/g/log/state")) >= needed);
+        Await.until("b seals its log", () -> mark(directory.resolve("b/g/log/state")) >= needed);
         cluster.crash("b");
         clean[end - 1] ^= 0x10; // in the very last entry, which was acknowledged
         Files.write(segment, clean);

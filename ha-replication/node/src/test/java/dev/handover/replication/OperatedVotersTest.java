@@ -1,16 +1,16 @@
 package dev.handover.replication;
 
 import static dev.handover.replication.VotingNodes.LIMIT;
-import static dev.handover.replication.VotingNodes.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.Tier;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.continuity.ClockCheck;
 import dev.handover.continuity.Clue;
 import dev.handover.continuity.Continuity;
@@ -108,9 +108,10 @@ class OperatedVotersTest {
                 .as("the store was not away")
                 .isNull();
 
-        await("it has another leader", () -> leads(b) || leads(started.get(2)));
+        Await.until("it has another leader", () -> leads(b) || leads(started.get(2)));
         HaNode leader = leads(b) ? b : started.get(2);
-        await("everybody is there", () -> refusals(leader, DrillKind.HAND_OVER).equals("[]"));
+        Await.until("everybody is there", () -> refusals(leader, DrillKind.HAND_OVER)
+                .equals("[]"));
         DrillReport moved = drill(leader, DrillKind.HAND_OVER);
         assertThat(moved.outcome()).as(moved.toString()).isEqualTo(DrillReport.Outcome.PASSED);
     }
@@ -126,16 +127,16 @@ class OperatedVotersTest {
         for (HaNode node : List.of(a, d, e)) { // three copies, and the voters b and c have none
             join(node);
         }
-        await("it is possible", () -> refusals(a, DrillKind.EXIT).equals("[]"));
+        Await.until("it is possible", () -> refusals(a, DrillKind.EXIT).equals("[]"));
         nodes.crash("b");
-        await("b is missing", () -> !VotingNodes.status(a).missing().isEmpty());
+        Await.until("b is missing", () -> !VotingNodes.status(a).missing().isEmpty());
         for (DrillKind kind : List.of(DrillKind.ISOLATE, DrillKind.EXIT)) {
             assertThat(refusals(a, kind))
                     .contains("node a is a voter, and most voters would be missing without it: [b] do not answer");
         }
         assertThat(refusals(a, DrillKind.HAND_OVER)).as("it costs no voter").isEqualTo("[]");
         a.log(GROUP).orElseThrow().transferTo(NodeId.of("d")).get(20, TimeUnit.SECONDS);
-        await("d leads", () -> leads(d));
+        Await.until("d leads", () -> leads(d));
         assertThat(refusals(d, DrillKind.ISOLATE)).as("d is no voter").isEqualTo("[]");
     }
 
@@ -154,7 +155,7 @@ class OperatedVotersTest {
         Continuity.of(started.get(0)).drill(DrillKind.EXIT, GROUP);
         exited.get(20, TimeUnit.SECONDS);
         nodes.crash("a");
-        await("the end is recorded", () -> Continuity.of(b).export().contains("drill ended"));
+        Await.until("the end is recorded", () -> Continuity.of(b).export().contains("drill ended"));
         assertThat(RecordedProofs.awaitProof(b, Failure.KILLED).drill()).isTrue();
     }
 
@@ -169,15 +170,15 @@ class OperatedVotersTest {
         join(e);
         nodes.crash("a");
         nodes.crash("b");
-        await("d knows", () -> !d.storeStatus().reachable());
+        Await.until("d knows", () -> !d.storeStatus().reachable());
         submit(d);
         submit(e);
         nodes.start("a", builder -> {});
-        await("the store answers again", () -> d.storeStatus().reachable());
+        Await.until("the store answers again", () -> d.storeStatus().reachable());
 
         Proof away = RecordedProofs.awaitProof(d, Failure.STORE_AWAY);
         assertThat(away.recovery()).as("callers were served meanwhile").isLessThan(Duration.ofSeconds(3));
-        await("the incident is over", () -> Continuity.of(d).incidents().stream()
+        Await.until("the incident is over", () -> Continuity.of(d).incidents().stream()
                 .anyMatch(one -> !one.isOpen()));
         Incident incident = Continuity.of(d).incidents().get(0);
         assertThat(incident.troubles()).extracting(Trouble::kind).containsOnly(Trouble.Kind.STORE);
@@ -189,7 +190,7 @@ class OperatedVotersTest {
     void shouldDrainANode() throws Exception {
         List<HaNode> started = start(builder -> {});
         HaNode a = started.get(0);
-        await("a leads", () -> leads(a));
+        Await.until("a leads", () -> leads(a));
         a.drain(LIMIT).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         assertThat(leads(a)).isFalse();
         assertThat(started.get(1).members())
@@ -205,7 +206,7 @@ class OperatedVotersTest {
         nodes = new VotingNodes(directory);
         HaNode a = nodes.startVoters(builder -> {}).get(0);
         HaNode d = nodes.start("d", builder -> {});
-        await("d is announced", () -> isAnnounced(a, d));
+        Await.until("d is announced", () -> isAnnounced(a, d));
         d.close();
         TestNodes.await(Duration.ofSeconds(5), () -> "d is forgotten", () -> !isAnnounced(a, d));
     }
@@ -278,7 +279,7 @@ class OperatedVotersTest {
 
     /** A killed node stays announced for some seconds. */
     private Configuration recover(ConfigurationStore store) throws Exception {
-        await("d is no longer announced", () -> {
+        Await.until("d is no longer announced", () -> {
             try {
                 plan(store, "e").close();
                 return true;

@@ -3,6 +3,7 @@ package dev.handover.replication;
 import static dev.handover.replication.MailMachine.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -51,7 +52,7 @@ class OutboxDeliveryTest {
         delivery.connect(new Link());
         delivery.leads(true);
         assertThat(emptied.await(30, TimeUnit.SECONDS)).isTrue();
-        TestCluster.await("the round has ended", () -> Thread.getAllStackTraces().keySet().stream()
+        Await.until("the round has ended", () -> Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().equals("handover-emptied-outbox"))
                 .allMatch(thread -> thread.getState() == Thread.State.TIMED_WAITING));
         delivery.leads(false); // there is no call to interrupt
@@ -59,7 +60,7 @@ class OutboxDeliveryTest {
 
         outbox.add(bytes("second"));
         delivery.look();
-        TestCluster.await("it is acknowledged", () -> outbox.backlog().messages() == 0);
+        Await.until("it is acknowledged", () -> outbox.backlog().messages() == 0);
         assertThat(recipient.calls()).isEqualTo(1);
         delivery.disconnect();
     }

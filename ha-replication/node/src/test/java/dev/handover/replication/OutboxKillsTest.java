@@ -4,6 +4,7 @@ import static dev.handover.replication.MailMachine.bytes;
 import static dev.handover.replication.MailMachine.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.HandoverException;
 import dev.handover.Repetitions;
 import dev.handover.testkit.InMemoryCluster;
@@ -78,7 +79,7 @@ class OutboxKillsTest {
                 int before = recipient.size();
                 String leader = i % 2 == 0 ? "node-1" : "node-2";
                 cluster.transfer(leader);
-                VotingNodes.await("messages arrive", () -> recipient.size() >= before + 20);
+                Await.until("messages arrive", () -> recipient.size() >= before + 20);
                 cluster.kill(leader);
                 cluster.restart(leader);
                 cluster.awaitInSync();
@@ -88,7 +89,7 @@ class OutboxKillsTest {
                 writer.get();
             }
             long commands = cluster.read("node-3", MailMachine::commands);
-            VotingNodes.await("all arrive", () -> recipient.size() >= commands);
+            Await.until("all arrive", () -> recipient.size() >= commands);
 
             List<String> arrived = recipient.inOrder();
             assertThat(arrived).hasSize((int) commands).doesNotHaveDuplicates();

@@ -7,6 +7,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.Registration;
 import dev.handover.Role;
@@ -63,7 +64,7 @@ class OutboxRulesTest {
             MailMachine machine = new MailMachine();
             ReplicatedLog log = join(node, machine::apply);
             assertThatThrownBy(() -> log.submit(bytes("x")).get(30, SECONDS)).hasCauseInstanceOf(Exception.class);
-            TestCluster.await("it stops", () -> log.status().role() == Role.FAULTED);
+            Await.until("it stops", () -> log.status().role() == Role.FAULTED);
             assertThatThrownBy(() -> log.submit(bytes("x")).get(30, SECONDS))
                     .hasMessageContaining("StateMachine.outbox() does not return");
         }
@@ -103,10 +104,10 @@ class OutboxRulesTest {
             ReplicatedLog log = join(other, new MailMachine());
             log.submit(bytes("x y z")).get(30, SECONDS);
             allowed.countDown();
-            TestCluster.await("all arrive", () -> recipient.size() == 3);
+            Await.until("all arrive", () -> recipient.size() == 3);
             AtomicLong last = new AtomicLong(-1);
             AtomicLong since = new AtomicLong();
-            TestCluster.await("the group rests", () -> {
+            Await.until("the group rests", () -> {
                 if (last.getAndSet(others.get()) != others.get()) {
                     since.set(beats.get());
                 }

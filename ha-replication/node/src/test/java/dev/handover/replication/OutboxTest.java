@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.CommandRejectedException;
 import dev.handover.Registration;
 import dev.handover.replication.Outbox.Message;
@@ -42,7 +43,7 @@ class OutboxTest {
 
     private static void awaitEmpty(InMemoryCluster<MailMachine> cluster) throws Exception {
         for (String node : cluster.nodes()) {
-            VotingNodes.await("the outbox of " + node + " is empty", () -> cluster.stateMachine(node)
+            Await.until("the outbox of " + node + " is empty", () -> cluster.stateMachine(node)
                     .outbox()
                     .backlog()
                     .equals(new Outbox.Backlog(0, 0, Duration.ZERO)));
@@ -59,7 +60,7 @@ class OutboxTest {
             for (CompletableFuture<byte[]> answer : answers) {
                 answer.get(30, SECONDS);
             }
-            VotingNodes.await("all arrive", () -> recipient.size() == 4000);
+            Await.until("all arrive", () -> recipient.size() == 4000);
             awaitEmpty(cluster);
 
             List<String> arrived = recipient.inOrder();
@@ -78,7 +79,7 @@ class OutboxTest {
             assertThatThrownBy(() -> submit(cluster, "never never!"))
                     .hasCauseInstanceOf(CommandRejectedException.class);
             submit(cluster, "two");
-            VotingNodes.await("both arrive", () -> recipient.size() >= 2);
+            Await.until("both arrive", () -> recipient.size() >= 2);
             assertThat(recipient.inOrder()).containsExactly("one", "two");
         }
     }
@@ -120,7 +121,7 @@ class OutboxTest {
             begun.await();
             Thread stop = new Thread(() -> cluster.stop(cluster.leader()));
             stop.start();
-            VotingNodes.await("it is stopping", () -> cluster.nodes().size() == 2);
+            Await.until("it is stopping", () -> cluster.nodes().size() == 2);
             stopping.countDown();
             stop.join();
             awaitEmpty(cluster);
@@ -201,7 +202,7 @@ class OutboxTest {
             cluster.awaitInSync();
             assertThat(cluster.<Long>read("node-1", MailMachine::commands)).isEqualTo(2);
             cluster.stateMachine("node-1").outbox().deliver(recipient::take);
-            VotingNodes.await("all arrive", () -> recipient.size() == 5);
+            Await.until("all arrive", () -> recipient.size() == 5);
             assertThat(recipient.inOrder()).containsExactly("in", "the", "snapshot", "after", "it");
             awaitEmpty(cluster);
 

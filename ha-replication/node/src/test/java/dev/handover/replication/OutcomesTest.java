@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.handover.Await;
 import dev.handover.HandoverException;
 import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
@@ -90,7 +91,7 @@ class OutcomesTest {
         assertThat(failureOf(nodes.get(0).log().submit(bytes("x"))))
                 .isInstanceOf(OutcomeUnknownException.class)
                 .hasMessageContaining("may have been applied");
-        TestCluster.await(
+        Await.until(
                 "b has given up its leader", () -> nodes.get(1).log().status().leader() == null);
         assertThat(failureOf(nodes.get(1).log().submit(bytes("y")))).isInstanceOf(NotLeaderException.class);
         assertThat(failureOf(nodes.get(1).log().query(bytes("")))).isInstanceOf(NotLeaderException.class);
@@ -146,7 +147,7 @@ class OutcomesTest {
     void shouldRefuseWritesBelowMinInSync() throws Exception {
         cluster.settings = builder -> builder.minInSync(2);
         Running a = cluster.start("a");
-        TestCluster.await("a leads", () -> a.log().status().role().leads());
+        Await.until("a leads", () -> a.log().status().role().leads());
         assertThat(failureOf(a.log().submit(bytes("x"))))
                 .isInstanceOf(RedundancyException.class)
                 .hasMessageContaining("minInSync");
@@ -181,7 +182,7 @@ class OutcomesTest {
             assertThat(failureOf(alone.log().submit(bytes("x")))).isInstanceOf(ReplicaFaultedException.class);
             assertThat(failureOf(alone.log().query(bytes(""), Consistency.LOCAL)))
                     .isInstanceOf(ReplicaFaultedException.class);
-            TestCluster.await("the fault is an event", () -> alone.events().stream()
+            Await.until("the fault is an event", () -> alone.events().stream()
                     .anyMatch(e ->
                             e instanceof HaEvent.ReplicaFaulted f && f.reason().contains("disliked")));
         } finally {

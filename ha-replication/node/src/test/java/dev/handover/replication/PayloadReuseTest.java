@@ -1,8 +1,8 @@
 package dev.handover.replication;
 
-import static dev.handover.replication.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.OutcomeUnknownException;
 import dev.handover.replication.TestCluster.Running;
@@ -133,7 +133,7 @@ class PayloadReuseTest {
     }
 
     private Running leader() throws InterruptedException {
-        await("somebody leads", () -> cluster.running.values().stream()
+        Await.until("somebody leads", () -> cluster.running.values().stream()
                 .anyMatch(r -> r.log().status().role().leads()));
         return cluster.running.values().stream()
                 .filter(r -> r.log().status().role().leads())
@@ -181,7 +181,7 @@ class PayloadReuseTest {
 
         disturb(writer);
 
-        await("handed over", () -> {
+        Await.until("handed over", () -> {
             try {
                 leader().log().handOver().get(20, TimeUnit.SECONDS);
                 return true;
@@ -233,7 +233,7 @@ class PayloadReuseTest {
         List<Long> first = null;
         for (Running r : cluster.running.values()) {
             long index = last;
-            await("all is applied", () -> r.log().status().appliedIndex() >= index);
+            Await.until("all is applied", () -> r.log().status().appliedIndex() >= index);
             List<Long> numbers = r.log()
                     .read(Consistency.LOCAL, () -> List.copyOf(((Verifying) r.journal()).numbers))
                     .get(30, TimeUnit.SECONDS);

@@ -1,12 +1,12 @@
 package dev.handover.replication;
 
 import static dev.handover.replication.TestCluster.GROUP;
-import static dev.handover.replication.TestCluster.await;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaClosedException;
@@ -61,7 +61,7 @@ class PreferredLeaderTest {
         Running a = start("a", 0, timeout);
         a.log().submit(bytes("1")).get(20, TimeUnit.SECONDS);
         Running b = start("b", 5, timeout);
-        await("b leads", () -> leads(b));
+        Await.until("b leads", () -> leads(b));
         assertThat(b.log().status().configuration().reason()).contains("transfer from a", "b is preferred");
         assertThat(a.log().submit(bytes("2")).get(20, TimeUnit.SECONDS)).isEqualTo(bytes("2"));
         cluster.crash("b");
@@ -75,10 +75,10 @@ class PreferredLeaderTest {
         Running a = start("a", 9, timeout);
         Running b = start("b", 0, timeout);
         Running c = start("c", 5, timeout);
-        await("b knows that c is preferred", () -> b.node().members().size() == 3);
+        Await.until("b knows that c is preferred", () -> b.node().members().size() == 3);
         assertThat(leads(a)).isTrue();
         cluster.crash("a");
-        await("c leads", () -> leads(c));
+        Await.until("c leads", () -> leads(c));
         assertThat(c.events())
                 .filteredOn(event -> event instanceof HaEvent.TakeOver step && step.step() == HaEvent.TakeOverStep.WON)
                 .singleElement()
@@ -94,7 +94,7 @@ class PreferredLeaderTest {
         bystanders.add(cluster.node("c"));
         bystanders.add(cluster.node("d"));
         for (Running one : List.of(a, b)) {
-            await(
+            Await.until(
                     "they know each other",
                     () -> one.node().members().size() == 4
                             && one.node().runtime().connected().size() == 3);
@@ -106,7 +106,7 @@ class PreferredLeaderTest {
             }
         }
         Running well = cutOff.equals(A) ? b : a;
-        await("one of them goes on alone", () -> cluster.store.configuration(GROUP).stream()
+        Await.until("one of them goes on alone", () -> cluster.store.configuration(GROUP).stream()
                 .anyMatch(configuration -> configuration.inSync().size() == 1));
         assertThat(cluster.store.configuration(GROUP).orElseThrow().leader().node())
                 .isEqualTo(well.node().id());
@@ -118,7 +118,7 @@ class PreferredLeaderTest {
         List<HaNode> bystanders = new ArrayList<>();
         try {
             Running b = split(A, bystanders);
-            await("b leads", () -> leads(b));
+            Await.until("b leads", () -> leads(b));
             assertThat(b.log().submit(bytes("1")).get(20, TimeUnit.SECONDS)).isEqualTo(bytes("1"));
         } finally {
             bystanders.forEach(HaNode::close);
@@ -176,14 +176,14 @@ class PreferredLeaderTest {
         a.node().drain(TestCluster.LONG).get(25, TimeUnit.SECONDS);
         assertThat(a.node().isDraining()).isTrue();
         assertThat(leads(a)).isFalse();
-        await("b leads, though it has the lower priority", () -> leads(b));
+        Await.until("b leads, though it has the lower priority", () -> leads(b));
         a.node().drain(TestCluster.LONG).get(5, TimeUnit.SECONDS); // it leads nothing already
         assertThat(a.log().submit(bytes("1")).get(20, TimeUnit.SECONDS)).isEqualTo(bytes("1"));
         cluster.crash("b");
         assertThat(a.log().submit(bytes("2")).get(20, TimeUnit.SECONDS)).isEqualTo(bytes("2"));
         assertThat(leads(a)).as("who is left leads").isTrue();
         a.node().resume().get(20, TimeUnit.SECONDS);
-        await("nobody drains", () -> a.node().members().stream()
+        Await.until("nobody drains", () -> a.node().members().stream()
                 .noneMatch(member -> member.attributes().containsKey("draining")));
         CompletableFuture<Void> endless = a.node().drain(TestCluster.LONG);
         a.node().close();
@@ -212,7 +212,7 @@ class PreferredLeaderTest {
         assertThatLeft(a).hasMessageContaining("in [g] no other in-sync node is preferred as the leader");
         a.node().favour(GROUP, Set.of());
         a.node().drain(TestCluster.LONG).get(25, TimeUnit.SECONDS);
-        await("b leads", () -> leads(b));
+        Await.until("b leads", () -> leads(b));
         a.node().resume().get(20, TimeUnit.SECONDS);
 
         cluster.store.reachable(false);
@@ -253,8 +253,9 @@ class PreferredLeaderTest {
             assertThat(onA)
                     .as("all are given away when it is said so")
                     .noneMatch(log -> log.status().role() == Role.LEADER);
-            await("b leads all", () -> onB.stream().allMatch(log -> log.status().role() == Role.LEADER));
-            await(
+            Await.until("b leads all", () -> onB.stream()
+                    .allMatch(log -> log.status().role() == Role.LEADER));
+            Await.until(
                     "the last step of each is told",
                     () -> steps.stream().filter(step -> step.step().isLast()).count() >= groups);
             int underWay = 0;

@@ -6,6 +6,7 @@ import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.StaleReadException;
 import dev.handover.replication.TestCluster.Running;
@@ -214,7 +215,7 @@ class ReadsTest {
                 .readLeases(Duration.ofSeconds(60));
         Running leader = cluster.startInSync("a", "b", "c").get(0);
         get(leader.log().submit(bytes("x")));
-        TestCluster.await("a lease", () -> {
+        Await.until("a lease", () -> {
             long before = appends.get();
             for (int i = 0; i < 20; i++) {
                 assertThat(text(leader.log().query(bytes("x")).join())).isEqualTo("true");
@@ -276,13 +277,13 @@ class ReadsTest {
                 .as("young enough without a leader")
                 .isEqualTo("true");
         long cut = System.nanoTime();
-        TestCluster.await("the proof is older than 200 ms", () -> System.nanoTime() - cut > 250_000_000L);
+        Await.until("the proof is older than 200 ms", () -> System.nanoTime() - cut > 250_000_000L);
         assertThatThrownBy(() -> get(follower.log().query(bytes("x"), Duration.ofMillis(200))))
                 .hasCauseInstanceOf(StaleReadException.class)
                 .hasMessageContaining("at most PT0.2S old")
                 .hasMessageContaining("its newest proof is");
         cluster.network.heal();
-        TestCluster.await("a new proof", () -> {
+        Await.until("a new proof", () -> {
             try {
                 return text(get(follower.log().query(bytes("x"), Duration.ofSeconds(2))))
                         .equals("true");

@@ -2,14 +2,14 @@ package dev.handover.replication;
 
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
-import static dev.handover.replication.TestCluster.await;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
-import dev.handover.Tier;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.replication.TestCluster.Running;
 import java.io.IOException;
 import java.io.InputStream;
@@ -85,7 +85,7 @@ class ReadyReplicaTest {
         cluster.machines = Slow::new;
         List<Running> nodes = cluster.startInSync(ids);
         nodes.get(0).log().submit(bytes("x")).get(10, TimeUnit.SECONDS);
-        await("applied on b", () -> nodes.get(1).journal().commands.size() == 1);
+        Await.until("applied on b", () -> nodes.get(1).journal().commands.size() == 1);
         nodes.get(1).log().snapshot().get(10, TimeUnit.SECONDS);
         cluster.running.remove("b").node().close();
         return nodes;
@@ -95,7 +95,7 @@ class ReadyReplicaTest {
         CountDownLatch latch = new CountDownLatch(1);
         restoring = latch;
         Running b = cluster.start("b");
-        await("b is in sync", () -> isInSync("b"));
+        Await.until("b is in sync", () -> isInSync("b"));
         return b;
     }
 
@@ -107,7 +107,7 @@ class ReadyReplicaTest {
                 .as("in sync and not ready")
                 .failsWithin(Duration.ofSeconds(10));
         cluster.crash("a");
-        await("c leads", () -> leads(nodes.get(2)));
+        Await.until("c leads", () -> leads(nodes.get(2)));
         assertThat(b.events()).noneMatch(e -> e.toString().contains("RECONCILING"));
         restoring.countDown();
         b.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
@@ -136,7 +136,7 @@ class ReadyReplicaTest {
         assertThat(leads(nodes.get(0))).isTrue();
         busy.countDown();
         assertThat(transfer.get(20, TimeUnit.SECONDS).to()).isEqualTo(B);
-        await("b leads", () -> leads(b));
+        Await.until("b leads", () -> leads(b));
     }
 
     /** A state that takes longer to restore than a command may take. */
@@ -157,7 +157,7 @@ class ReadyReplicaTest {
             node.log().submit(bytes("x" + node.node().id())).get(10, TimeUnit.SECONDS);
         }
         for (Running node : nodes) {
-            await("both are applied", () -> node.journal().commands.size() == 2);
+            Await.until("both are applied", () -> node.journal().commands.size() == 2);
             node.log().snapshot().get(10, TimeUnit.SECONDS);
         }
         AtomicBoolean over = new AtomicBoolean();
@@ -201,14 +201,14 @@ class ReadyReplicaTest {
             awaitQuietly(blocks);
             return answer;
         });
-        await(
+        Await.until(
                 "the first command is applied",
                 () -> nodes.get(0).journal().commands.size() == 1);
         CompletableFuture<byte[]> next = nodes.get(1).log().submit(bytes("y"));
-        await("b leads", () -> leads(nodes.get(1)));
+        Await.until("b leads", () -> leads(nodes.get(1)));
         assertThat(text(next.get(10, TimeUnit.SECONDS))).isEqualTo("2");
         blocks.countDown();
-        await("a goes on", () -> nodes.get(0).journal().commands.size() == 2);
+        Await.until("a goes on", () -> nodes.get(0).journal().commands.size() == 2);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import dev.handover.Await;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Failure;
 import dev.handover.continuity.Proof;
@@ -17,7 +18,7 @@ final class RecordedProofs {
 
     /** Waits for the first record of that failure. */
     static Proof awaitProof(HaNode node, Failure failure) throws Exception {
-        TestCluster.await(failure + " is recorded", () -> proof(node, failure).last() != null);
+        Await.until(failure + " is recorded", () -> proof(node, failure).last() != null);
         return proof(node, failure);
     }
 }

@@ -2,6 +2,7 @@ package dev.handover.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.replication.protocol.ProtocolOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -17,7 +18,7 @@ class RehearsingTest {
     void shouldRehearseUntilItIsEnoughAndLeaveNoThread() throws Exception {
         Rehearsing rehearsing = new Rehearsing("rehearsal-to-the-end", ProtocolOptions.defaults());
         rehearsing.start();
-        TestCluster.await("the thread ends by itself", () -> !isThere("rehearsal-to-the-end"));
+        Await.until("the thread ends by itself", () -> !isThere("rehearsal-to-the-end"));
         assertThat(rehearsing.rounds()).isEqualTo(250);
         rehearsing.end(1000);
     }

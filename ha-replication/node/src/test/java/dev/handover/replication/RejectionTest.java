@@ -7,6 +7,7 @@ import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.CommandRejectedException;
 import dev.handover.HandoverException;
 import dev.handover.Role;
@@ -236,7 +237,7 @@ class RejectionTest {
         CompletableFuture<byte[]> answer = cluster.running.get("b").log().submit(bytes("zwei"));
         assertThatThrownBy(() -> answer.get(20, TimeUnit.SECONDS)).isInstanceOf(ExecutionException.class);
         for (Running node : cluster.running.values()) {
-            TestCluster.await("it stops", () -> node.log().status().role() == Role.FAULTED);
+            Await.until("it stops", () -> node.log().status().role() == Role.FAULTED);
             assertThat(node.log().status().fault())
                     .contains("NumberFormatException")
                     .contains("CommandRejectedException");

@@ -2,11 +2,11 @@ package dev.handover.replication;
 
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
-import static dev.handover.replication.TestCluster.await;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.CommandRejectedException;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.Difference;
@@ -94,7 +94,7 @@ class ReplicasDifferTest {
         cluster.startInSync("a", "b", "c");
         submit("b", 0, 8);
         Running a = cluster.running.get("a");
-        await("the leader finds it", () -> !found(a).isEmpty());
+        Await.until("the leader finds it", () -> !found(a).isEmpty());
         HaEvent.ReplicasDiffer differ = found(a).get(0);
         assertThat(differ.other().value()).isEqualTo("c");
         assertThat(differ.what()).isEqualTo(Difference.ANSWERS);
@@ -115,7 +115,7 @@ class ReplicasDifferTest {
         cluster.startInSync("a", "b", "c");
         submit("c", 0, 10_000);
         Running a = cluster.running.get("a");
-        await("the leader finds it", () -> !found(a).isEmpty());
+        Await.until("the leader finds it", () -> !found(a).isEmpty());
         HaEvent.ReplicasDiffer differ = found(a).get(0);
         assertThat(differ.other().value()).isEqualTo("b");
         assertThat(differ.last() - differ.first()).isLessThan(AnswerComparison.WINDOW);
@@ -132,7 +132,7 @@ class ReplicasDifferTest {
         cluster.startInSync("a", "b", "c");
         submit("c", 0, 3);
         Running a = cluster.running.get("a");
-        await("the leader finds it", () -> !found(a).isEmpty());
+        Await.until("the leader finds it", () -> !found(a).isEmpty());
         assertThat(found(a)).extracting(HaEvent.ReplicasDiffer::what).containsOnly(Difference.STATE);
         assertThat(found(a)).extracting(event -> event.other().value()).containsOnly("b");
     }
@@ -171,7 +171,7 @@ class ReplicasDifferTest {
         for (int i = 0; i < 4; i++) {
             submit(leader, 0, AnswerComparison.WINDOW);
         }
-        await("followers are compared", () -> comparison.compared() >= before + 3);
+        Await.until("followers are compared", () -> comparison.compared() >= before + 3);
         for (Running node : cluster.running.values()) {
             assertThat(found(node)).isEmpty();
         }

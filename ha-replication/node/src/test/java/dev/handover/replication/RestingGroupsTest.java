@@ -2,6 +2,7 @@ package dev.handover.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.replication.protocol.Message;
@@ -58,7 +59,7 @@ class RestingGroupsTest {
     private void awaitRest() throws InterruptedException {
         AtomicLong othersBefore = new AtomicLong(-1);
         AtomicLong beatsBefore = new AtomicLong();
-        TestCluster.await("all groups rest", () -> {
+        Await.until("all groups rest", () -> {
             if (others.get() != othersBefore.get()) {
                 othersBefore.set(others.get());
                 beatsBefore.set(beats.get());
@@ -78,7 +79,7 @@ class RestingGroupsTest {
         }
         for (List<ReplicatedLog> joined : logs.values()) {
             for (ReplicatedLog log : joined) {
-                TestCluster.await(
+                Await.until(
                         "applied",
                         () -> log.status().appliedIndex()
                                 == logs.get("a")

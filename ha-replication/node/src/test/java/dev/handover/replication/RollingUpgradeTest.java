@@ -5,6 +5,7 @@ import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Running;
@@ -73,7 +74,7 @@ class RollingUpgradeTest {
         cluster.running.get("c").node().close();
         Running c = cluster.start("c");
         c.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
-        TestCluster.await("the level is raised", () -> levelsSeenBy("c").contains(FeatureLevels.NEWEST));
+        Await.until("the level is raised", () -> levelsSeenBy("c").contains(FeatureLevels.NEWEST));
         c.log().submit(bytes("after")).get(20, TimeUnit.SECONDS);
 
         c.node().close();

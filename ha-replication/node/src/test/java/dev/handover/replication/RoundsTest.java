@@ -5,6 +5,7 @@ import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaFaultedException;
@@ -64,18 +65,17 @@ class RoundsTest {
             held.add(cluster.logs.holdForce(group(i), NODE));
         }
         answers.add(logs.get(0).submit(bytes("round")));
-        TestCluster.await("the disk is busy with the first", () -> cluster.logs.isForcing(group(0), NODE));
+        Await.until("the disk is busy with the first", () -> cluster.logs.isForcing(group(0), NODE));
         for (int i = 1; i < GROUPS; i++) {
             long before = logs.get(i).status().lastIndex();
             ReplicatedLog log = logs.get(i);
             answers.add(log.submit(bytes("round")));
-            TestCluster.await(
-                    "group " + i + " waits for the disk", () -> log.status().lastIndex() > before);
+            Await.until("group " + i + " waits for the disk", () -> log.status().lastIndex() > before);
         }
         held.get(0).countDown();
         for (int i = 1; i < GROUPS; i++) {
             GroupId group = group(i);
-            TestCluster.await("the round", () -> cluster.logs.isForcing(group, NODE));
+            Await.until("the round", () -> cluster.logs.isForcing(group, NODE));
         }
         return answers;
     }
@@ -123,7 +123,7 @@ class RoundsTest {
         ReplicatedLog log = logs.get(0);
         long before = log.status().lastIndex();
         CompletableFuture<byte[]> answer = log.submit(bytes("another"));
-        TestCluster.await("proposed", () -> log.status().lastIndex() > before);
+        Await.until("proposed", () -> log.status().lastIndex() > before);
         held.forEach(CountDownLatch::countDown);
         answer.get(30, TimeUnit.SECONDS);
     }

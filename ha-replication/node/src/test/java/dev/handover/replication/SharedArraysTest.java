@@ -5,6 +5,7 @@ import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.replication.TestCluster.Journal;
 import dev.handover.replication.TestCluster.Running;
 import java.nio.ByteBuffer;
@@ -32,8 +33,7 @@ class SharedArraysTest {
 
     private static void awaitEqualJournals(List<Running> nodes, int commands) throws Exception {
         for (Running node : nodes) {
-            TestCluster.await(
-                    "everything is applied", () -> node.journal().commands.size() == commands);
+            Await.until("everything is applied", () -> node.journal().commands.size() == commands);
             assertThat(List.copyOf(node.journal().commands))
                     .isEqualTo(List.copyOf(nodes.get(0).journal().commands));
         }

@@ -1,15 +1,15 @@
 package dev.handover.replication;
 
 import static dev.handover.replication.TestCluster.GROUP;
-import static dev.handover.replication.TestCluster.await;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
-import dev.handover.Tier;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
@@ -121,7 +121,7 @@ class SiteSkippedEntryTest {
             sites.read("b1");
             sites.running.get("a1").log().snapshot().get(30, TimeUnit.SECONDS);
         }
-        await("the entry is compacted", () -> replica("a1").store().firstIndex() > 5);
+        Await.until("the entry is compacted", () -> replica("a1").store().firstIndex() > 5);
 
         fillAgain();
 
@@ -192,7 +192,7 @@ class SiteSkippedEntryTest {
     }
 
     private SnapshotPosition awaitStop(String id) throws InterruptedException {
-        await(id + " stops", () -> sites.running.get(id).log().status().role() == Role.FAULTED);
+        Await.until(id + " stops", () -> sites.running.get(id).log().status().role() == Role.FAULTED);
         return replica(id).appliedState().failedOn();
     }
 

@@ -1,10 +1,10 @@
 package dev.handover.replication;
 
-import static dev.handover.replication.TestCluster.await;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
 import dev.handover.Repetitions;
@@ -53,7 +53,7 @@ class SiteSwitchTest {
             try {
                 for (int i = 0; i < Repetitions.of(4, 100); i++) {
                     int before = acknowledged.size();
-                    await("the writers go on", () -> acknowledged.size() > before + 10);
+                    Await.until("the writers go on", () -> acknowledged.size() > before + 10);
                     sites.insist(i % 2 == 0 ? sites.home : sites.second, true, "switch");
                 }
             } finally {
@@ -105,10 +105,10 @@ class SiteSwitchTest {
             sites.write("a1", "first");
             assertThat(sites.read("b1")).containsExactly("first");
 
-            await("home knows of the copy", () -> sites.status("a1").age() != null);
+            Await.until("home knows of the copy", () -> sites.status("a1").age() != null);
             sites.cutLink();
             sites.write("a1", "alone");
-            await("home knows", () -> sites.status("a1").detail().startsWith("the other site does not answer"));
+            Await.until("home knows", () -> sites.status("a1").detail().startsWith("the other site does not answer"));
             assertThatThrownBy(() -> sites.ask("a1", "switch")).hasMessageContaining("the other site is not ready");
             assertThatThrownBy(() -> sites.running
                             .get("b1")
@@ -136,7 +136,7 @@ class SiteSwitchTest {
                     .isZero();
 
             fillAndCompact(sites, written);
-            await("the log is compacted", () -> firstIndex(sites) > 2);
+            Await.until("the log is compacted", () -> firstIndex(sites) > 2);
             assertThat(sites.ask("b1", "follow")).containsKey("detail");
             sites.awaitState(sites.second, State.LEFT);
             sites.crash(sites.second);
@@ -148,7 +148,8 @@ class SiteSwitchTest {
             sites.insist(sites.home, true, "switch");
             sites.write("b1", "last");
             assertThat(sites.read("a1")).startsWith(written.get(0)).endsWith("last");
-            await("a1 names b1", () -> NodeId.of("b1").equals(sites.status("a1").otherLeader()));
+            Await.until("a1 names b1", () -> NodeId.of("b1")
+                    .equals(sites.status("a1").otherLeader()));
         }
     }
 

@@ -1,9 +1,9 @@
 package dev.handover.replication;
 
-import static dev.handover.replication.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
 import dev.handover.continuity.Continuity;
@@ -55,7 +55,8 @@ class SiteTakeOverTest {
             assertKept(sites.directoryOf(sites.leader(sites.second).replace('b', 'a')), shown);
             assertThatThrownBy(() -> sites.write("a1", "x")).hasCauseInstanceOf(NotLeaderException.class);
             Continuity records = Continuity.of(sites.running.get("b1").node());
-            await("the loss of the site is recorded", () -> records.export().contains("\"failure\":\"site-lost\""));
+            Await.until(
+                    "the loss of the site is recorded", () -> records.export().contains("\"failure\":\"site-lost\""));
 
             sites.insist(sites.second, true, "switch");
             sites.write("a2", "back");
@@ -81,7 +82,7 @@ class SiteTakeOverTest {
             sites.read("b1");
             sites.crash(List.of("a1", "b1"));
             sites.start(sites.second);
-            await(
+            Await.until(
                     "the copy is applied",
                     () -> sites.running.get("b1").journal().commands.contains("copied"));
             sites.takeOver(sites.second);

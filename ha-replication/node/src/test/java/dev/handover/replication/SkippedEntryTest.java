@@ -2,12 +2,12 @@ package dev.handover.replication;
 
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
-import static dev.handover.replication.TestCluster.await;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.Role;
 import dev.handover.coordination.ConfigurationStore;
@@ -86,7 +86,7 @@ class SkippedEntryTest {
                         cluster.running.get("b").log().submit(bytes("poison")).get(20, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class);
         awaitStopped();
-        await(
+        Await.until(
                 "the leader has stopped",
                 () -> cluster.running.get("a").log().status().role() == Role.FAULTED);
         assertThat(cluster.running.values())
@@ -104,7 +104,7 @@ class SkippedEntryTest {
 
     /** Those that are out of sync by now wait for a leader, and so does the last one of three, which cannot lead alone. */
     private void awaitStopped() throws InterruptedException {
-        await("those in sync stop again", () -> {
+        Await.until("those in sync stop again", () -> {
             Configuration configuration = cluster.store.configuration(GROUP).orElseThrow();
             long stopped = configuration.inSync().stream()
                     .map(replica ->
@@ -153,7 +153,7 @@ class SkippedEntryTest {
         cluster.start("d").log().awaitInSync(LONG).get(30, TimeUnit.SECONDS); // has the log from its beginning
         for (String id : List.of("a", "b", "c", "d")) {
             assertThat(journalOf(id)).as(id).containsExactly("before", "after");
-            await("it is told", () -> !skipped(cluster.running.get(id)).isEmpty());
+            Await.until("it is told", () -> !skipped(cluster.running.get(id)).isEmpty());
             assertThat(skipped(cluster.running.get(id)))
                     .first()
                     .extracting(event -> ((HaEvent.EntrySkipped) event).index())
@@ -198,7 +198,7 @@ class SkippedEntryTest {
 
         skip(applied.index(), applied.epoch(), "g"); // while it runs
         for (Running node : List.copyOf(cluster.running.values())) {
-            await("it learns of it", () -> node.log().status().role() == Role.FAULTED);
+            Await.until("it learns of it", () -> node.log().status().role() == Role.FAULTED);
             assertThat(node.log().status().fault())
                     .contains("has applied the entry at index " + applied.index())
                     .contains("Start this node with an empty data directory")
@@ -214,7 +214,7 @@ class SkippedEntryTest {
         cluster.settings = builder -> builder.maxFeatureLevel(FeatureLevels.FIRST)
                 .storage(StorageOptions.defaults().withSegmentBytes(1 << 20).withReserveBytes(0));
         restart("a");
-        await("it refuses", () -> cluster.running.get("a").log().status().role() == Role.FAULTED);
+        Await.until("it refuses", () -> cluster.running.get("a").log().status().role() == Role.FAULTED);
         assertThat(cluster.running.get("a").log().status().fault())
                 .contains("feature level " + FeatureLevels.SKIPPED_ENTRIES);
     }

@@ -1,13 +1,13 @@
 package dev.handover.replication;
 
 import static dev.handover.replication.TestCluster.GROUP;
-import static dev.handover.replication.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.Tier;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.continuity.Continuity;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Running;
@@ -91,13 +91,13 @@ class SlowLeaderTest {
     }
 
     private static void awaitSlow(Running node) throws InterruptedException {
-        await(node.node().id() + " is slow", () -> node.node().score().slow());
+        Await.until(node.node().id() + " is slow", () -> node.node().score().slow());
     }
 
     /** Waits until node a has judged itself this many more times. */
     private void awaitReports(int count) throws InterruptedException {
         int enough = reportsOfA.get() + count;
-        await("a reports", () -> reportsOfA.get() >= enough);
+        Await.until("a reports", () -> reportsOfA.get() >= enough);
     }
 
     private static List<HaEvent> transfersBy(Running node) {
@@ -117,11 +117,11 @@ class SlowLeaderTest {
         Running c = start("c", builder -> builder.priority(-1));
         writeThrough(c);
         cluster.logs.slowForce(GROUP, B, SLOW);
-        await("a leads", () -> leads(a));
+        Await.until("a leads", () -> leads(a));
         String why = "the own disk is slow: a sync takes ";
         assertThat(a.log().status().configuration().reason()).contains(why);
         assertThat(b.node().score().reason()).contains("the disk is slow");
-        await("it is recorded", () -> Continuity.of(c.node()).export().contains(why));
+        Await.until("it is recorded", () -> Continuity.of(c.node()).export().contains(why));
 
         cluster.logs.slowForce(GROUP, B, Duration.ZERO);
         cluster.logs.slowForce(GROUP, A, SLOW);
@@ -129,7 +129,7 @@ class SlowLeaderTest {
         awaitReports(3);
         assertThat(transfersBy(a)).isEmpty();
         skip(Duration.ofMinutes(10));
-        await("another node leads", () -> leads(b) || leads(c));
+        Await.until("another node leads", () -> leads(b) || leads(c));
     }
 
     @Test
@@ -141,15 +141,15 @@ class SlowLeaderTest {
         writeThrough(b);
         cluster.logs.slowForce(GROUP, A, SLOW);
         awaitSlow(a);
-        await("b leads", () -> leads(b));
+        Await.until("b leads", () -> leads(b));
         cluster.logs.slowForce(GROUP, A, Duration.ZERO);
-        await("a is well", () -> a.node().score().reason().startsWith("well for "));
+        Await.until("a is well", () -> a.node().score().reason().startsWith("well for "));
         awaitReports(25);
         assertThat(transfersBy(b)).noneMatch(event -> event.toString().contains("preferred"));
         assertThat(b.node().leaderRanks(GROUP).get(A)).isNegative();
 
         skip(Duration.ofMinutes(10));
-        await("a leads again", () -> leads(a));
+        Await.until("a leads again", () -> leads(a));
         assertThat(a.node().score().slow()).isFalse();
     }
 
@@ -158,7 +158,7 @@ class SlowLeaderTest {
         Running a = start("a");
         Running b = start("b");
         Continuity.of(b.node()).drills().stop("operator", "sales day").get(20, TimeUnit.SECONDS);
-        await("a knows", () -> !a.node().runtime().peers().allowsAutomaticTransfers());
+        Await.until("a knows", () -> !a.node().runtime().peers().allowsAutomaticTransfers());
         writeThrough(a);
         cluster.logs.slowForce(GROUP, A, SLOW);
         awaitSlow(a);
@@ -169,7 +169,7 @@ class SlowLeaderTest {
                 .containsEntry(A, 0);
 
         Continuity.of(b.node()).drills().allow("operator").get(20, TimeUnit.SECONDS);
-        await("b leads", () -> leads(b));
+        Await.until("b leads", () -> leads(b));
     }
 
     @Test
@@ -200,7 +200,7 @@ class SlowLeaderTest {
         }
         writeThrough(nodes.get(0));
         cluster.logs.slowForce(GROUP, A, SLOW);
-        await("a leads nothing", () -> groups.stream().map(this::leaderOf).noneMatch(A::equals));
+        Await.until("a leads nothing", () -> groups.stream().map(this::leaderOf).noneMatch(A::equals));
         assertThat(groups.stream().map(this::leaderOf)).contains(B, NodeId.of("c"));
     }
 
@@ -225,6 +225,6 @@ class SlowLeaderTest {
                 LockSupport.parkNanos(end - System.nanoTime());
             }
         });
-        await("a reports a tenth of the last five seconds", () -> most.get() >= 95);
+        Await.until("a reports a tenth of the last five seconds", () -> most.get() >= 95);
     }
 }

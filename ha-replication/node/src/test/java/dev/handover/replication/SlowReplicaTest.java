@@ -1,13 +1,13 @@
 package dev.handover.replication;
 
 import static dev.handover.replication.TestCluster.GROUP;
-import static dev.handover.replication.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
-import dev.handover.Tier;
 import dev.handover.ReplicaId;
+import dev.handover.Tier;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.protocol.LogEntry;
@@ -127,7 +127,7 @@ class SlowReplicaTest {
 
         void awaitMore() throws InterruptedException {
             long enough = answered.get() + 50;
-            await("more answers", () -> answered.get() >= enough || failure.get() != null);
+            Await.until("more answers", () -> answered.get() >= enough || failure.get() != null);
             assertThat(failure.get()).as("no command fails").isNull();
         }
 
@@ -165,7 +165,7 @@ class SlowReplicaTest {
     /** It is removed in time, the others write on, and it comes back when it is well. */
     private void isLeftBehindAndComesBack(List<Running> nodes, Writers writers, Runnable cure) throws Exception {
         Running a = nodes.get(0);
-        await("c is removed", () -> !isMember(a, C) || writers.failure.get() != null);
+        Await.until("c is removed", () -> !isMember(a, C) || writers.failure.get() != null);
         assertThat(writers.failure.get()).as("no command fails").isNull();
         assertThat(writers.longestGap())
                 .as("time without an acknowledged write")
@@ -175,13 +175,13 @@ class SlowReplicaTest {
         assertThat(a.log().status().role().leads()).isTrue();
         writers.longestGap();
         cure.run();
-        await("c is back", () -> isMember(a, C));
+        Await.until("c is back", () -> isMember(a, C));
         writers.awaitMore();
         assertThat(writers.longestGap())
                 .as("its coming back stalls nobody either")
                 .isLessThan(FAILURE_TIMEOUT);
         writers.close();
-        await("c holds the same", () -> nodes.get(2).journal().commands.equals(a.journal().commands));
+        Await.until("c holds the same", () -> nodes.get(2).journal().commands.equals(a.journal().commands));
     }
 
     @Test
@@ -252,9 +252,9 @@ class SlowReplicaTest {
         try (Writers writers = new Writers(a, 8, 100)) {
             for (int i = 0; i < times; i++) {
                 CountDownLatch disk = cluster.logs.holdForce(GROUP, C);
-                await("c is removed", () -> !isMember(a, C));
+                Await.until("c is removed", () -> !isMember(a, C));
                 disk.countDown();
-                await("c is back", () -> isMember(a, C));
+                Await.until("c is back", () -> isMember(a, C));
             }
             writers.awaitMore();
         }
@@ -289,12 +289,12 @@ class SlowReplicaTest {
         cluster.logs.slowForce(GROUP, A, BUSY);
         try (Writers writers = new Writers(a, 64, size)) {
             CountDownLatch disk = cluster.logs.holdForce(GROUP, B);
-            await("b is removed", () -> !isMember(a, B));
+            Await.until("b is removed", () -> !isMember(a, B));
             long bytes = LogEntry.barrier(1, 1, 1, new byte[size]).size();
             long perSecond = 64 * 1000 / (2 * BUSY.toMillis()); // alone: while some are forced, the others wait
             cluster.network.slow(A, B, perSecond * bytes * 2 / 5); // half of it may still be near enough (R8)
             disk.countDown();
-            await("b is back", () -> isMember(a, B));
+            Await.until("b is back", () -> isMember(a, B));
             writers.awaitMore();
         }
         assertThat(a.events()).hasAtLeastOneElementOfType(HaEvent.Paced.class);
@@ -314,7 +314,7 @@ class SlowReplicaTest {
         try (Writers writers = new Writers(b, 8, 100)) {
             writers.longestGap();
             CountDownLatch disk = cluster.logs.holdForce(GROUP, A);
-            await("another one leads", () -> leadsNow(b) != null && !A.equals(leadsNow(b)));
+            Await.until("another one leads", () -> leadsNow(b) != null && !A.equals(leadsNow(b)));
             disk.countDown();
             writers.awaitMore();
             assertThat(writers.longestGap()).as("to notice and to hand over").isLessThan(FAILURE_TIMEOUT);
@@ -328,7 +328,7 @@ class SlowReplicaTest {
         assertThat(after).allSatisfy(one -> assertThat(one.inSync().stream().map(ReplicaId::node))
                 .as("the healthy ones stay")
                 .contains(B, C));
-        await(
+        Await.until(
                 "all are in sync again",
                 () -> b.log().status().configuration() != null
                         && b.log().status().configuration().inSync().size() == 3);

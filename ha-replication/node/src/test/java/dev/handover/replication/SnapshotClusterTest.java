@@ -2,12 +2,12 @@ package dev.handover.replication;
 
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
-import static dev.handover.replication.TestCluster.await;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.Role;
@@ -132,7 +132,7 @@ class SnapshotClusterTest {
         try (TestCluster cluster = cluster(CopyingJournal::new)) {
             TestCluster.Running a = cluster.startInSync("a").get(0);
             submit(a, 0, 400);
-            await("the log begins later", () -> cluster.logs.firstIndex(GROUP, NodeId.of("a")) > 1);
+            Await.until("the log begins later", () -> cluster.logs.firstIndex(GROUP, NodeId.of("a")) > 1);
             List<String> all = List.copyOf(a.journal().commands);
             cluster.crash("a");
             TestCluster.Running again = cluster.startInSync("a").get(0);
@@ -159,7 +159,7 @@ class SnapshotClusterTest {
                 }
                 TestCluster.Running b = cluster.start("b");
                 b.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
-                await("everything is there", () -> b.journal().commands.equals(a.journal().commands));
+                Await.until("everything is there", () -> b.journal().commands.equals(a.journal().commands));
                 assertThat(((CopyingJournal) b.journal()).restored.get()).isEqualTo(margin == 0 ? 1 : 0);
             }
         }
@@ -217,17 +217,17 @@ class SnapshotClusterTest {
             cluster.running.remove("b").node().close();
             submit(a, 20, 600);
             long end = cluster.logs.durable(GROUP, NodeId.of("b")).size();
-            await(
+            Await.until(
                     "the log begins behind the other's end",
                     () -> cluster.logs.firstIndex(GROUP, NodeId.of("a")) > end + 1);
             TestCluster.Running b = cluster.start("b");
             submit(a, 600, 650); // the leader serves on
             b.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
-            await("everything is there", () -> b.journal().commands.size() == 650);
+            Await.until("everything is there", () -> b.journal().commands.size() == 650);
             assertThat(b.journal().commands).isEqualTo(a.journal().commands);
             assertThat(((CopyingJournal) b.journal()).restored.get()).isPositive();
             assertThat(steps(b)).contains(SnapshotStep.RECEIVED, SnapshotStep.INSTALLED);
-            await("the leader says so", () -> steps(a).contains(SnapshotStep.SENT));
+            Await.until("the leader says so", () -> steps(a).contains(SnapshotStep.SENT));
             a.node().close();
             cluster.running.remove("a");
             b.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
@@ -259,26 +259,28 @@ class SnapshotClusterTest {
             submit(both.get(0), 0, 10);
             List<CompletableFuture<Long>> taken = new ArrayList<>();
             for (TestCluster.Running each : both) {
-                await(
+                Await.until(
                         "nothing else is being taken",
                         () -> !each.log().status().snapshots().taking());
                 ((EndlessJournal) each.journal()).endless = true;
                 taken.add(each.log().snapshot());
-                await("it is being taken", () -> each.log().status().snapshots().taking());
+                Await.until(
+                        "it is being taken",
+                        () -> each.log().status().snapshots().taking());
             }
             cluster.network.cut(NodeId.of("a"), NodeId.of("b"));
-            await("one of them leads alone", () -> both.stream().anyMatch(SnapshotClusterTest::leadsAlone));
+            Await.until("one of them leads alone", () -> both.stream().anyMatch(SnapshotClusterTest::leadsAlone));
             int leader = leadsAlone(both.get(0)) ? 0 : 1;
             TestCluster.Running behind = both.get(1 - leader);
             ((EndlessJournal) both.get(leader).journal()).endless = false;
             taken.get(leader).get(20, TimeUnit.SECONDS);
             submit(both.get(leader), 10, 600);
             long end = cluster.logs.durable(GROUP, behind.node().id()).size();
-            await(
+            Await.until(
                     "the log begins behind the other's end",
                     () -> cluster.logs.firstIndex(GROUP, both.get(leader).node().id()) > end + 1);
             cluster.network.heal();
-            await(
+            Await.until(
                     "everything is there",
                     () -> behind.journal().commands.equals(both.get(leader).journal().commands));
             assertThat(((CopyingJournal) behind.journal()).restored.get()).isPositive();
@@ -394,7 +396,7 @@ class SnapshotClusterTest {
             cluster.crash("a");
             toFail.set(1);
             TestCluster.Running again = cluster.start("a");
-            await("it stops itself", () -> again.log().status().role() == Role.FAULTED);
+            Await.until("it stops itself", () -> again.log().status().role() == Role.FAULTED);
             assertThat(again.log().status().fault())
                     .contains("cannot be restored from the snapshot", "a bit has flipped");
         }
@@ -413,7 +415,8 @@ class SnapshotClusterTest {
             TestCluster.Running b = cluster.start("b");
             b.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
             session.submit(bytes("after")).get(20, TimeUnit.SECONDS);
-            await("applied once, and not refused", () -> b.journal().commands.size() == 51);
+            Await.until(
+                    "applied once, and not refused", () -> b.journal().commands.size() == 51);
             assertThat(b.journal().commands).isEqualTo(a.journal().commands);
         }
     }
@@ -446,7 +449,7 @@ class SnapshotClusterTest {
             }
             TestCluster.Running b = cluster.start("b");
             b.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
-            await("everything is there", () -> b.journal().commands.equals(a.journal().commands));
+            Await.until("everything is there", () -> b.journal().commands.equals(a.journal().commands));
             assertThat(steps(b)).contains(SnapshotStep.INSTALLED);
             List<String> all = List.copyOf(b.journal().commands);
             cluster.crash("b");

@@ -1,11 +1,11 @@
 package dev.handover.replication;
 
 import static dev.handover.replication.TestCluster.LONG;
-import static dev.handover.replication.TestCluster.await;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.Role;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.SnapshotStep;
@@ -65,7 +65,7 @@ class SnapshotFaultsTest {
     }
 
     private static String detail(Running of, SnapshotStep step) throws InterruptedException {
-        await(String.valueOf(step), () -> !details(of, step).isEmpty());
+        Await.until(String.valueOf(step), () -> !details(of, step).isEmpty());
         return details(of, step).get(0);
     }
 
@@ -135,7 +135,7 @@ class SnapshotFaultsTest {
             submit(a, 80);
             a.log().snapshot().get(20, TimeUnit.SECONDS);
         }
-        await("the log begins later", () -> {
+        Await.until("the log begins later", () -> {
             try (Stream<Path> all = Files.list(directory.resolve("a/g/log"))) {
                 return all.noneMatch(path -> path.endsWith("0000000000000000.segment"));
             } catch (IOException e) {
@@ -148,7 +148,7 @@ class SnapshotFaultsTest {
     private void isRebuilt(Running a) throws Exception {
         Running b = cluster.running.get("b");
         b.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
-        await("everything is there", () -> b.journal().commands.equals(a.journal().commands));
+        Await.until("everything is there", () -> b.journal().commands.equals(a.journal().commands));
         assertThat(details(b, SnapshotStep.INSTALLED)).hasSize(1);
         assertThat(b.events()).noneMatch(HaEvent.ReplicaFaulted.class::isInstance);
         assertThat(snapshotFiles("b")).noneMatch(name -> name.endsWith(".receiving"));

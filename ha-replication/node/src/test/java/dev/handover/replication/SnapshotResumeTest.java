@@ -1,10 +1,10 @@
 package dev.handover.replication;
 
 import static dev.handover.replication.TestCluster.LONG;
-import static dev.handover.replication.TestCluster.await;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.SnapshotStep;
@@ -100,7 +100,7 @@ class SnapshotResumeTest {
             cluster.network.watch(chunks);
             TestCluster.Running b = cluster.start("b");
             assertThat(chunks.middle.await(60, TimeUnit.SECONDS)).isTrue();
-            await("the leader gives up for now", () -> steps(a).contains(SnapshotStep.SENDING_FAILED));
+            Await.until("the leader gives up for now", () -> steps(a).contains(SnapshotStep.SENDING_FAILED));
             cluster.network.heal();
             isWholeWithoutABeginningFromZero(a, b, chunks);
         }
@@ -136,13 +136,13 @@ class SnapshotResumeTest {
                 }
             });
             TestCluster.Running b = cluster.start("b");
-            await("it says from whom, and how far", () -> {
+            Await.until("it says from whom, and how far", () -> {
                 SnapshotStatus.Passage passage = b.log().status().snapshots().receiving();
                 return passage != null && passage.peer().equals(A) && passage.position() > 0;
             });
             b.log().awaitInSync(LONG).get(60, TimeUnit.SECONDS);
             assertThat(shown.await(20, TimeUnit.SECONDS)).isTrue();
-            await(
+            Await.until(
                     "nothing is on its way any more",
                     () -> a.log().status().snapshots().sending().isEmpty()
                             && b.log().status().snapshots().receiving() == null);
@@ -155,8 +155,8 @@ class SnapshotResumeTest {
     private static void isWholeWithoutABeginningFromZero(TestCluster.Running a, TestCluster.Running b, Chunks chunks)
             throws Exception {
         b.log().awaitInSync(LONG).get(60, TimeUnit.SECONDS);
-        await("everything is there", () -> b.journal().commands.equals(a.journal().commands));
-        await("both steps are told", () -> steps(b).containsAll(
+        Await.until("everything is there", () -> b.journal().commands.equals(a.journal().commands));
+        Await.until("both steps are told", () -> steps(b).containsAll(
                         List.of(SnapshotStep.RECEIVED, SnapshotStep.INSTALLED)));
         int window = SnapshotSending.WINDOW_BYTES;
         assertThat(chunks.offsetsAfter)

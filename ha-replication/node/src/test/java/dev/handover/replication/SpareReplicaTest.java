@@ -2,17 +2,17 @@ package dev.handover.replication;
 
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
-import static dev.handover.replication.TestCluster.await;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
-import dev.handover.Tier;
 import dev.handover.ReplicaId;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.replication.TestCluster.Running;
@@ -73,7 +73,9 @@ class SpareReplicaTest {
         assertThat(a.log().status().stalled()).isNull();
 
         cluster.network.heal();
-        await("c catches up", () -> cluster.running.get("c").journal().commands.equals(MISSED));
+        Await.until(
+                "c catches up",
+                () -> cluster.running.get("c").journal().commands.equals(MISSED));
     }
 
     @Test
@@ -96,7 +98,7 @@ class SpareReplicaTest {
         crashAll();
         cluster.settings = builder -> builder.storage(SMALL).commandTimeout(Duration.ofSeconds(1));
         Running c = cluster.start("c");
-        await("c has started", () -> c.log().status().configuration() != null);
+        Await.until("c has started", () -> c.log().status().configuration() != null);
 
         assertThatThrownBy(() -> get(c.log().submit(bytes("alone"))))
                 .hasMessageContaining("needs two of its in-sync replicas")
@@ -105,7 +107,7 @@ class SpareReplicaTest {
         assertThat(configuration().leader().node()).isEqualTo(NodeId.of("a"));
 
         cluster.start("b"); // the remedy
-        await("c has everything", () -> c.journal().commands.equals(MISSED));
+        Await.until("c has everything", () -> c.journal().commands.equals(MISSED));
     }
 
     @Test
@@ -119,13 +121,13 @@ class SpareReplicaTest {
         cluster.network.cut(NodeId.of("a"), NodeId.of("b")); // b gets no proof that a is dead
         Running c = cluster.start("c");
 
-        await("c leads", () -> c.log().status().role() == Role.LEADER);
+        Await.until("c leads", () -> c.log().status().role() == Role.LEADER);
 
         get(c.log().submit(bytes("next")));
         assertThat(c.journal().commands)
                 .startsWith(MISSED.toArray(String[]::new))
                 .endsWith("next");
-        await("b has the same", () -> b.journal().commands.equals(c.journal().commands));
+        Await.until("b has the same", () -> b.journal().commands.equals(c.journal().commands));
     }
 
     @Test
@@ -278,7 +280,7 @@ class SpareReplicaTest {
     private CommittedPosition awaitNote() throws Exception {
         long committed = cluster.running.get("a").log().status().commitIndex();
         try (ConfigurationStore store = cluster.store.connect()) {
-            await("the leader notes its position", () -> CommittedPosition.read(store, GROUP)
+            Await.until("the leader notes its position", () -> CommittedPosition.read(store, GROUP)
                     .join()
                     .filter(note -> note.index() >= committed)
                     .isPresent());
@@ -287,7 +289,7 @@ class SpareReplicaTest {
     }
 
     private void awaitSpare(int replicas) throws InterruptedException {
-        await("spare is " + replicas + " on all nodes", () -> cluster.running.values().stream()
+        Await.until("spare is " + replicas + " on all nodes", () -> cluster.running.values().stream()
                 .map(one -> one.log().status().configuration())
                 .allMatch(known -> known != null
                         && known.spare() == replicas

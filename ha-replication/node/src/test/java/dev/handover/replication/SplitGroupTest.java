@@ -3,6 +3,7 @@ package dev.handover.replication;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
@@ -37,7 +38,7 @@ class SplitGroupTest {
         List<Running> nodes = new ArrayList<>();
         for (String id : ids) {
             nodes.add(cluster.start(id));
-            TestCluster.await(id + " follows", () -> inSync(nodes.get(0)).contains(NodeId.of(id)));
+            Await.until(id + " follows", () -> inSync(nodes.get(0)).contains(NodeId.of(id)));
         }
         for (Running node : nodes) {
             node.log().awaitInSync(TestCluster.LONG).get(30, TimeUnit.SECONDS);
@@ -60,14 +61,13 @@ class SplitGroupTest {
         cluster.network.cutSilently(A, C);
         CompletableFuture<byte[]> written = nodes.get(1).log().submit(bytes("from the greater part"));
         assertThat(written.get(20, TimeUnit.SECONDS)).isEqualTo(bytes("1"));
-        TestCluster.await(
-                "the old leader is removed", () -> inSync(nodes.get(1)).equals(List.of(B, C)));
-        TestCluster.await(
+        Await.until("the old leader is removed", () -> inSync(nodes.get(1)).equals(List.of(B, C)));
+        Await.until(
                 "the old leader has learned it",
                 () -> nodes.get(0).log().status().epoch()
                         == nodes.get(1).log().status().epoch());
         cluster.network.heal();
-        TestCluster.await("all are in sync again", () -> inSync(nodes.get(1)).equals(List.of(A, B, C)));
+        Await.until("all are in sync again", () -> inSync(nodes.get(1)).equals(List.of(A, B, C)));
     }
 
     @Test

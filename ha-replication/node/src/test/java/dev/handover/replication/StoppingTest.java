@@ -2,12 +2,12 @@ package dev.handover.replication;
 
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
-import static dev.handover.replication.TestCluster.await;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.Role;
@@ -62,7 +62,7 @@ class StoppingTest {
         List<Running> nodes = cluster.startInSync("a", "b");
         Running a = nodes.get(0);
         a.node().prepareClose(LONG).get(30, TimeUnit.SECONDS);
-        await("b leads", () -> leads(nodes.get(1)));
+        Await.until("b leads", () -> leads(nodes.get(1)));
         assertThat(text(a.log().submit(bytes("still served")).get(10, TimeUnit.SECONDS)))
                 .isEqualTo("1");
         cluster.crash("b");
@@ -85,7 +85,7 @@ class StoppingTest {
             }
         });
         a.node().prepareClose(LONG);
-        await("b is to lead", () -> held.get() != null);
+        Await.until("b is to lead", () -> held.get() != null);
         CompletableFuture<byte[]> owed = a.log().submit(bytes("x"));
         Thread closer = new Thread(() -> a.node().close(), "closer");
         closer.start();
@@ -107,10 +107,10 @@ class StoppingTest {
         a.log().submit(bytes("x")).get(10, TimeUnit.SECONDS);
         CountDownLatch held = cluster.logs.holdForce(GROUP, B);
         Running b = cluster.start("b");
-        await("b follows", () -> !a.log().status().followers().isEmpty());
+        Await.until("b follows", () -> !a.log().status().followers().isEmpty());
         Thread closer = new Thread(() -> a.node().close(), "closer");
         closer.start();
-        await("a is being stopped", () -> {
+        Await.until("a is being stopped", () -> {
             try {
                 a.log().submit(bytes("refused")).get(10, TimeUnit.SECONDS);
                 return false;
@@ -123,7 +123,7 @@ class StoppingTest {
         closer.join(30_000);
         assertThat(closer.isAlive()).isFalse();
         cluster.running.remove("a");
-        await("b leads", () -> leads(b));
+        Await.until("b leads", () -> leads(b));
         assertThat(configuration().leader().node()).isEqualTo(B);
         assertThat(b.log().submit(bytes("y")).get(10, TimeUnit.SECONDS)).isNotEmpty();
     }
@@ -138,7 +138,7 @@ class StoppingTest {
                 .hasMessageContaining("is stopping");
         assertThat(nodes.get(0).log().handOver().get(20, TimeUnit.SECONDS).to()).isEqualTo(NodeId.of("c"));
         cluster.crash("c");
-        await("a leads, though b is in sync", () -> leads(nodes.get(0)));
+        Await.until("a leads, though b is in sync", () -> leads(nodes.get(0)));
         assertNeverACandidate(nodes.get(1));
     }
 

@@ -7,6 +7,7 @@ import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.LastCopyException;
 import dev.handover.NodeId;
 import dev.handover.Role;
@@ -95,7 +96,7 @@ class TransferOfLeadershipTest {
         void awaitMore() throws InterruptedException {
             int writes = acknowledged.size();
             int read = reads.get();
-            TestCluster.await("load", () -> acknowledged.size() > writes + 20 && reads.get() > read + 5);
+            Await.until("load", () -> acknowledged.size() > writes + 20 && reads.get() > read + 5);
         }
 
         @Override
@@ -114,7 +115,7 @@ class TransferOfLeadershipTest {
     }
 
     private Running leader() throws InterruptedException {
-        TestCluster.await("somebody leads", () -> cluster.running.values().stream()
+        Await.until("somebody leads", () -> cluster.running.values().stream()
                 .anyMatch(r -> r.log().status().role() == Role.LEADER));
         return cluster.running.values().stream()
                 .filter(r -> r.log().status().role() == Role.LEADER)
@@ -125,9 +126,8 @@ class TransferOfLeadershipTest {
     private void checkAppliedOnce(Callers callers) throws InterruptedException {
         assertThat(callers.failures).isEmpty();
         for (Running node : cluster.running.values()) {
-            TestCluster.await(
-                    "everything is applied on " + node.node().id(),
-                    () -> new HashSet<>(node.journal().commands).containsAll(callers.acknowledged));
+            Await.until("everything is applied on " + node.node().id(), () -> new HashSet<>(node.journal().commands)
+                    .containsAll(callers.acknowledged));
             assertThat(new ArrayList<>(node.journal().commands)).doesNotHaveDuplicates();
         }
     }
@@ -148,7 +148,7 @@ class TransferOfLeadershipTest {
                 assertThat(result.from()).isEqualTo(from.node().id());
                 assertThat(result.to()).isEqualTo(to.node().id());
                 assertThat(result.pause()).isPositive();
-                TestCluster.await("the target leads", () -> to.log().status().role() == Role.LEADER);
+                Await.until("the target leads", () -> to.log().status().role() == Role.LEADER);
             }
         }
         checkAppliedOnce(callers);
@@ -159,7 +159,7 @@ class TransferOfLeadershipTest {
     void shouldTellEveryStepWithItsTime() throws Exception {
         List<Running> nodes = cluster.startInSync("a", "b");
         TransferResult result = nodes.get(0).log().handOver().get(20, TimeUnit.SECONDS);
-        TestCluster.await("events", () -> nodes.get(0).events().stream()
+        Await.until("events", () -> nodes.get(0).events().stream()
                 .anyMatch(e -> e instanceof HaEvent.Transfer t && t.step() == TransferStep.SERVING));
         List<HaEvent.Transfer> steps = nodes.get(0).events().stream()
                 .filter(HaEvent.Transfer.class::isInstance)
@@ -171,7 +171,7 @@ class TransferOfLeadershipTest {
         assertThat(Duration.ofNanos(steps.get(3).nanos() - steps.get(2).nanos()))
                 .isEqualTo(result.pause());
         assertThat(steps.get(3).epoch()).isEqualTo(result.epoch());
-        TestCluster.await("the new leader's side", () -> nodes.get(1).events().stream()
+        Await.until("the new leader's side", () -> nodes.get(1).events().stream()
                 .anyMatch(e -> e instanceof HaEvent.TakeOver t
                         && t.step() == TakeOverStep.SERVING
                         && t.epoch() == result.epoch()));
@@ -181,16 +181,15 @@ class TransferOfLeadershipTest {
     void shouldSendTheBarrierWhileTheNewLeadersOwnForceIsUnderWay() throws Exception {
         List<Running> nodes = cluster.startInSync("a", "b");
         nodes.get(0).log().submit(bytes("x")).get(10, TimeUnit.SECONDS);
-        TestCluster.await(
+        Await.until(
                 "nothing is under way", () -> nodes.get(1).journal().commands.size() == 1);
         NodeId a = nodes.get(0).node().id();
         CountDownLatch held = cluster.logs.holdForce(GROUP, nodes.get(1).node().id());
         CompletableFuture<TransferResult> transfer;
         try {
             transfer = nodes.get(0).log().handOver();
-            TestCluster.await(
-                    "the barrier of the new epoch is on a's disk", () -> cluster.logs.durable(GROUP, a).stream()
-                            .anyMatch(entry -> entry.kind() == LogEntry.Kind.BARRIER && entry.index() > 2));
+            Await.until("the barrier of the new epoch is on a's disk", () -> cluster.logs.durable(GROUP, a).stream()
+                    .anyMatch(entry -> entry.kind() == LogEntry.Kind.BARRIER && entry.index() > 2));
             assertThat(nodes.get(1).log().status().role())
                     .as("not before it is on its own disk, too")
                     .isEqualTo(Role.RECONCILING);
@@ -198,7 +197,7 @@ class TransferOfLeadershipTest {
             held.countDown();
         }
         assertThat(transfer.get(20, TimeUnit.SECONDS).transferred()).isTrue();
-        TestCluster.await("b leads", () -> nodes.get(1).log().status().role() == Role.LEADER);
+        Await.until("b leads", () -> nodes.get(1).log().status().role() == Role.LEADER);
     }
 
     @Test
@@ -288,7 +287,7 @@ class TransferOfLeadershipTest {
         List<Running> nodes = cluster.startInSync("a", "b");
         nodes.get(1).node().stop(false);
         cluster.running.remove("b");
-        TestCluster.await(
+        Await.until(
                 "a is alone",
                 () -> nodes.get(0).log().status().configuration() != null
                         && nodes.get(0).log().status().configuration().inSync().size() == 1);

@@ -1,9 +1,9 @@
 package dev.handover.replication;
 
 import static dev.handover.replication.TestCluster.GROUP;
-import static dev.handover.replication.TestCluster.await;
 import static dev.handover.replication.TestCluster.bytes;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Role;
 import dev.handover.replication.SiteStatus.State;
@@ -100,13 +100,13 @@ final class TwoSites implements AutoCloseable {
 
     void awaitState(List<String> ids, State state) throws InterruptedException {
         for (String id : ids) {
-            await(id + " " + state, () -> status(id).state() == state);
+            Await.until(id + " " + state, () -> status(id).state() == state);
         }
     }
 
     String leader(List<String> site) throws InterruptedException {
         String[] found = new String[1];
-        await("one of " + site + " leads", () -> site.stream()
+        Await.until("one of " + site + " leads", () -> site.stream()
                 .filter(id -> running.containsKey(id)
                         && running.get(id).log().status().role() == Role.LEADER)
                 .peek(id -> found[0] = id)

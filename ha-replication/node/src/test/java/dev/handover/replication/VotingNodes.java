@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VoterStatus;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 
 /** Nodes in one JVM that need no other service: {@code a}, {@code b} and {@code c} are the voters. */
@@ -38,7 +38,7 @@ public final class VotingNodes implements AutoCloseable {
         for (String name : NAMES) {
             started.add(start(name, settings));
         }
-        await("all voters answer", () -> started.stream()
+        Await.until("all voters answer", () -> started.stream()
                 .allMatch(node -> status(node).missing().isEmpty()));
         return started;
     }
@@ -73,11 +73,6 @@ public final class VotingNodes implements AutoCloseable {
     /** Connects as an operator's tool does. */
     public ConfigurationStore connect() throws IOException {
         return VoterClient.connect(network.transportAt(++tools), "default", VOTERS, LIMIT);
-    }
-
-    /** Waits until the condition is true. */
-    public static void await(String what, Callable<Boolean> condition) throws Exception {
-        TestNodes.await(LIMIT, () -> what, condition);
     }
 
     @Override

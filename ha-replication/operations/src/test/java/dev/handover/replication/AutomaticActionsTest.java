@@ -2,8 +2,9 @@ package dev.handover.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Tier;
+import dev.handover.Await;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Drills;
 import dev.handover.event.HaEvent;
@@ -37,7 +38,7 @@ class AutomaticActionsTest {
     }
 
     private static void awaitLeading(Running node) throws Exception {
-        TestCluster.await(node.node().id() + " leads", () -> leads(node));
+        Await.until(node.node().id() + " leads", () -> leads(node));
     }
 
     private static boolean leads(Running node) {
@@ -51,7 +52,7 @@ class AutomaticActionsTest {
         start(other, "a", 0);
         Drills drills = Continuity.of(a.node()).drills();
         drills.stop("operator", "sales day").get(20, TimeUnit.SECONDS);
-        TestCluster.await(
+        Await.until(
                 "a knows",
                 () -> Continuity.of(a.node()).automaticActionsStopped().isPresent());
         assertThat(Continuity.of(a.node()).automaticActionsStopped().orElseThrow())

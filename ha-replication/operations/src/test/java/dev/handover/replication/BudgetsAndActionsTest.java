@@ -1,10 +1,10 @@
 package dev.handover.replication;
 
 import static dev.handover.replication.TestCluster.GROUP;
-import static dev.handover.replication.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.ProjectFiles;
 import dev.handover.Role;
 import dev.handover.continuity.ActionReport.Outcome;
@@ -93,7 +93,7 @@ class BudgetsAndActionsTest {
         }
         millis.addAndGet(60_000);
 
-        await("a is held back", () -> ofA.automaticActionsStopped().isPresent());
+        Await.until("a is held back", () -> ofA.automaticActionsStopped().isPresent());
         String burns = "error budget 'checkout' (99.9 %) burns: 100 of 100 were bad in the last 1 h";
         assertThat(Continuity.read(a.node().records()).get(20, TimeUnit.SECONDS).automaticActionsStopped())
                 .isEqualTo(ofA.automaticActionsStopped())
@@ -101,19 +101,19 @@ class BudgetsAndActionsTest {
         assertThatThrownBy(() -> ofA.drill(DrillKind.HAND_OVER, GROUP).get(20, TimeUnit.SECONDS))
                 .hasMessageContaining("drills are held back by node b");
         Running c = start("c", 5);
-        await("the notification has run", () -> ofA.actionReports().stream()
+        Await.until("the notification has run", () -> ofA.actionReports().stream()
                 .anyMatch(run -> run.outcome() == Outcome.TOLD));
         assertThat(done).singleElement().asString().startsWith(burns);
         assertShown(b);
         assertThat(a.events()).noneMatch(event -> event instanceof HaEvent.Transfer);
 
         millis.addAndGet(TimeUnit.MINUTES.toMillis(31));
-        await("the preferred node leads", () -> c.log().status().role() == Role.LEADER);
-        await("the incident is over", () -> !ofA.incidents().get(0).isOpen());
+        Await.until("the preferred node leads", () -> c.log().status().role() == Role.LEADER);
+        Await.until("the incident is over", () -> !ofA.incidents().get(0).isOpen());
         assertThat(ofA.budgets().get(0))
                 .extracting(ErrorBudget::name, ErrorBudget::badEvents)
                 .containsExactly("good-minutes", 0L);
-        await("a minute counts", () -> ofA.budgets().get(0).goodEvents() > 0);
+        Await.until("a minute counts", () -> ofA.budgets().get(0).goodEvents() > 0);
     }
 
     private static void assertShown(Running node) {
@@ -140,14 +140,14 @@ class BudgetsAndActionsTest {
         install(b);
         Continuity ofB = Continuity.of(b.node());
         database.circuitBreaker().orElseThrow().transitionToForcedOpenState();
-        await("the pool is recycled", () -> done.contains("recycled on b"));
+        Await.until("the pool is recycled", () -> done.contains("recycled on b"));
         database.circuitBreaker().orElseThrow().transitionToClosedState();
-        await("it has helped", () -> ofB.actionReports().get(0).outcome() == Outcome.HELPED);
+        Await.until("it has helped", () -> ofB.actionReports().get(0).outcome() == Outcome.HELPED);
 
         // an action that is added now also runs for a trouble that is open
         ofB.on(Trouble.Kind.BREAKER, trouble -> done.add("late " + trouble.subject()));
         ofB.breaker("mail", true, "refuses calls");
-        await("the late action has run", () -> done.contains("late mail"));
+        Await.until("the late action has run", () -> done.contains("late mail"));
         assertThat(done).containsExactly("recycled on b", "late mail");
         assertThatThrownBy(() -> Continuity.of(a.node())
                         .drills()

@@ -3,6 +3,7 @@ package dev.handover.replication;
 import static dev.handover.replication.TestCluster.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.continuity.ClockCheck;
 import dev.handover.continuity.Continuity;
@@ -43,7 +44,7 @@ class ClocksTest {
         HaNode a = start("a");
         cluster.settings = builder -> builder.wallClock(() -> System.currentTimeMillis() + aheadMillis.get());
         HaNode b = start("b");
-        TestCluster.await("b knows", () -> !Continuity.of(b).clocks().wrong().isEmpty());
+        Await.until("b knows", () -> !Continuity.of(b).clocks().wrong().isEmpty());
 
         ClockCheck ahead = Continuity.of(b).clocks();
         assertThat(ahead.wrong()).containsOnlyKeys(b.id());
@@ -59,12 +60,12 @@ class ClocksTest {
                 .anyMatch(refusal -> refusal.contains("the clock of node b is 3 h ahead"));
 
         aheadMillis.set(-Duration.ofMinutes(10).toMillis());
-        TestCluster.await("the clock was set back too far", () -> Continuity.of(b).clocks().wrong().values().stream()
+        Await.until("the clock was set back too far", () -> Continuity.of(b).clocks().wrong().values().stream()
                 .anyMatch(Duration::isNegative));
         assertThat(Continuity.of(b).clocks().problem()).contains("node b is 10 min behind");
 
         aheadMillis.set(0);
-        TestCluster.await("the clock is right", () -> Continuity.of(b).clocks().problem() == null);
+        Await.until("the clock is right", () -> Continuity.of(b).clocks().problem() == null);
         assertThat(read(a).wrong()).as("nobody is blamed").isEmpty();
     }
 
@@ -79,7 +80,7 @@ class ClocksTest {
             metrics.bindTo(registry);
             assertThat(registry.get("handover.clock.error").gauge().value()).isBetween(10_790.0, 10_810.0);
             assertThat(registry.get("handover.clock.spread").gauge().value()).isBetween(10_790.0, 10_810.0);
-            TestCluster.await("the page shows it", () -> model.snapshot().items().stream()
+            Await.until("the page shows it", () -> model.snapshot().items().stream()
                     .map(OpsItem::detail)
                     .anyMatch(detail -> detail.startsWith("the clock of node b is 3 h ahead")));
         }

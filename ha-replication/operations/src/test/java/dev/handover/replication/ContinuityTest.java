@@ -6,6 +6,7 @@ import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Redundancy;
 import dev.handover.Registration;
@@ -52,7 +53,7 @@ class ContinuityTest {
     }
 
     private static void awaitRedundancy(HaNode node, Redundancy.Level level) throws Exception {
-        TestCluster.await("redundancy " + level, () -> {
+        Await.until("redundancy " + level, () -> {
             Redundancy now = node.status(GROUP).orElseThrow().redundancy();
             return now != null && now.level() == level;
         });
@@ -95,7 +96,7 @@ class ContinuityTest {
         HaNode b = nodes.get(1).node();
         Continuity.of(b).proofs();
         cluster.store.reachable(false);
-        TestCluster.await("both miss the store", () -> nodes.stream().allMatch(node -> node.events().stream()
+        Await.until("both miss the store", () -> nodes.stream().allMatch(node -> node.events().stream()
                 .anyMatch(event -> event instanceof HaEvent.Coordination store && !store.reachable())));
         cluster.store.reachable(true);
 
@@ -103,7 +104,7 @@ class ContinuityTest {
 
         assertThat(away.state()).isEqualTo(Proof.State.MEASURED);
         assertThat(away.recovery()).isLessThan(Duration.ofSeconds(20));
-        TestCluster.await("the incident is over", () -> Continuity.of(b).incidents().stream()
+        Await.until("the incident is over", () -> Continuity.of(b).incidents().stream()
                 .anyMatch(incident ->
                         !incident.isOpen() && incident.troubles().get(0).kind() == Trouble.Kind.STORE));
     }
@@ -119,7 +120,7 @@ class ContinuityTest {
         Proof killed = awaitProof(c, Failure.KILLED);
         assertThat(killed.state()).isEqualTo(Proof.State.PROVEN);
         assertThat(Continuity.of(c).export()).as("as callers see it").contains("\"readMicros\":");
-        TestCluster.await("the incident has both troubles", () -> Continuity.of(c).incidents().stream()
+        Await.until("the incident has both troubles", () -> Continuity.of(c).incidents().stream()
                 .anyMatch(incident -> incident.isOpen() && incident.troubles().size() == 2));
         Incident open = Continuity.of(c).incidents().get(0);
         assertThat(open.troubles())
@@ -131,7 +132,7 @@ class ContinuityTest {
         });
 
         restart("a");
-        TestCluster.await("the incident is over", () -> Continuity.of(c).incidents().stream()
+        Await.until("the incident is over", () -> Continuity.of(c).incidents().stream()
                 .noneMatch(Incident::isOpen));
 
         assertThat(Continuity.of(c).incidents()).hasSize(1);
@@ -151,10 +152,10 @@ class ContinuityTest {
         List<Running> nodes = cluster.startInSync("a", "b", "c");
         HaNode c = nodes.get(2).node();
         cluster.store.reachable(false);
-        TestCluster.await("all miss the store", () -> nodes.stream().allMatch(node -> node.events().stream()
+        Await.until("all miss the store", () -> nodes.stream().allMatch(node -> node.events().stream()
                 .anyMatch(event -> event instanceof HaEvent.Coordination store && !store.reachable())));
         cluster.crash("a");
-        TestCluster.await("the leader is suspected", () -> nodes.get(2).events().stream()
+        Await.until("the leader is suspected", () -> nodes.get(2).events().stream()
                 .anyMatch(event -> event instanceof HaEvent.TakeOver step && step.step() == TakeOverStep.SUSPECTED));
         cluster.store.reachable(true);
 
@@ -174,7 +175,7 @@ class ContinuityTest {
         };
         try (OpsModel model = OpsModel.of(c)) {
             Registration shown = model.guards(guards);
-            TestCluster.await("the breaker opens", () -> {
+            Await.until("the breaker opens", () -> {
                 fails(stock, call);
                 return stock.status().breaker().equals("open");
             });
@@ -186,7 +187,7 @@ class ContinuityTest {
     }
 
     private static void assertCauses(HaNode node, Clue.Cause... causes) throws Exception {
-        TestCluster.await("the causes " + List.of(causes), () -> Continuity.of(node).incidents().stream()
+        Await.until("the causes " + List.of(causes), () -> Continuity.of(node).incidents().stream()
                 .anyMatch(incident ->
                         incident.causes().stream().map(Clue::cause).toList().containsAll(List.of(causes))));
         assertThat(Continuity.of(node).incidents().get(0).causes())
@@ -210,11 +211,11 @@ class ContinuityTest {
         };
         try (OpsModel model = OpsModel.of(a)) {
             Registration shown = model.guards(guards);
-            TestCluster.await("the breaker opens", () -> {
+            Await.until("the breaker opens", () -> {
                 fails(stock, call);
                 return stock.status().breaker().equals("open");
             });
-            TestCluster.await("an incident", () -> {
+            Await.until("an incident", () -> {
                 fails(stock, call); // also the probes, so that it stays open
                 return !Continuity.of(a).incidents().isEmpty();
             });
@@ -226,10 +227,10 @@ class ContinuityTest {
             });
 
             works.set(true);
-            TestCluster.await(
+            Await.until(
                     "the breaker closes",
                     () -> !fails(stock, call) && stock.status().breaker().equals("closed"));
-            TestCluster.await("the incident is over", () -> Continuity.of(a).incidents().stream()
+            Await.until("the incident is over", () -> Continuity.of(a).incidents().stream()
                     .noneMatch(Incident::isOpen));
             assertThat(Continuity.of(a).incidents()).hasSize(1);
             shown.close();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.Role;
@@ -109,7 +110,7 @@ class OpsModelTest {
         });
         assertThat(get(model.health().live()).ok()).isFalse();
         hang.countDown();
-        TestCluster.await("alive again", () -> model.health().live().join().ok());
+        Await.until("alive again", () -> model.health().live().join().ok());
         a.node().close();
         assertThat(get(model.health().live()).detail()).contains("was closed");
     }
@@ -132,15 +133,14 @@ class OpsModelTest {
             nodes.get(0).log().submit(TestCluster.bytes("x")).get(20, TimeUnit.SECONDS);
         }
         long committed = nodes.get(0).log().status().commitIndex();
-        TestCluster.await(
+        Await.until(
                 "b knows that they are committed",
                 () -> nodes.get(1).log().status().commitIndex() >= committed);
         Answer behind = get(b.health().inSync("g", 2));
         assertThat(behind.ok()).isFalse();
         assertThat(behind.detail()).contains(" entries behind, more than 2; ").contains("g/b follower");
         hang.countDown();
-        TestCluster.await(
-                "it has caught up", () -> b.health().inSync("g", 0).join().ok());
+        Await.until("it has caught up", () -> b.health().inSync("g", 0).join().ok());
     }
 
     @Test
@@ -156,7 +156,7 @@ class OpsModelTest {
         AtomicBoolean told = new AtomicBoolean();
         b.listen(() -> told.set(true));
         cluster.crash("a");
-        TestCluster.await("the take-over on the timeline", () -> b.snapshot().timeline().stream()
+        Await.until("the take-over on the timeline", () -> b.snapshot().timeline().stream()
                 .anyMatch(event -> event.kind().equals("take-over")));
         OpsEvent takeOver = b.snapshot().timeline().stream()
                 .filter(event -> event.kind().equals("take-over"))
@@ -164,11 +164,11 @@ class OpsModelTest {
                 .orElseThrow();
         assertThat(takeOver.millis()).isPositive();
         assertThat(takeOver.text()).startsWith("b took over, epoch ");
-        TestCluster.await("listeners are told", told::get);
-        TestCluster.await("it leads", () -> b.snapshot().groups().get(0).role() == Role.LEADER);
+        Await.until("listeners are told", told::get);
+        Await.until("it leads", () -> b.snapshot().groups().get(0).role() == Role.LEADER);
         assertThat(b.snapshot().groups().get(0).level()).isEqualTo(OpsLevel.WARN);
         assertThat(b.snapshot().timeline()).anyMatch(event -> event.kind().equals("redundancy"));
-        TestCluster.await(
+        Await.until(
                 "two samples", () -> !b.snapshot().groups().get(0).commitRates().isEmpty());
     }
 
@@ -193,7 +193,7 @@ class OpsModelTest {
         assertThat(nodes.get(0).log().status().role()).isEqualTo(Role.LEADER);
         assertThat(a.perform("transfer", "g", "b", "g").get(10, TimeUnit.SECONDS))
                 .startsWith("b leads epoch");
-        TestCluster.await(
+        Await.until(
                 "the transfer on the timeline of both",
                 () -> a.snapshot().timeline().stream()
                                 .anyMatch(event -> event.kind().equals("transfer"))
@@ -251,7 +251,7 @@ class OpsModelTest {
         model.close();
         model.close();
         model.report(OpsLevel.OK, "note", "g", "after the end", null);
-        TestCluster.await("the thread ends", () -> Thread.getAllStackTraces().keySet().stream()
+        Await.until("the thread ends", () -> Thread.getAllStackTraces().keySet().stream()
                 .noneMatch(thread -> thread.getName().equals("a-ops")));
     }
 

@@ -5,6 +5,7 @@ import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.ProjectFiles;
 import dev.handover.Redundancy;
@@ -57,15 +58,13 @@ class RedundancyTest {
     void shouldTellWhoIsMissingAndThatAllAreBack() throws Exception {
         Running a = cluster.startInSync("a", "b", "c").get(0);
         cluster.crash("c");
-        TestCluster.await(
-                "two are left", () -> a.log().status().redundancy().inSync().size() == 2);
+        Await.until("two are left", () -> a.log().status().redundancy().inSync().size() == 2);
         cluster.crash("b");
-        TestCluster.await(
-                "one is left", () -> a.log().status().redundancy().inSync().size() == 1);
+        Await.until("one is left", () -> a.log().status().redundancy().inSync().size() == 1);
         cluster.start("c");
         cluster.start("b");
-        TestCluster.await("all are back", () -> a.log().status().redundancy().level() == Redundancy.Level.FULL);
-        TestCluster.await("it is told", () -> told(a).size() >= 7);
+        Await.until("all are back", () -> a.log().status().redundancy().level() == Redundancy.Level.FULL);
+        Await.until("it is told", () -> told(a).size() >= 7);
 
         assertThat(told(a).subList(0, 5))
                 .containsExactly(
@@ -89,7 +88,7 @@ class RedundancyTest {
                 .isEqualTo(redundancy(Redundancy.Level.FULL, 1, List.of("a")));
         cluster.startInSync("b");
         cluster.crash("b");
-        TestCluster.await("a is alone", () -> alone.log().status().redundancy().level() == Redundancy.Level.LAST_COPY);
+        Await.until("a is alone", () -> alone.log().status().redundancy().level() == Redundancy.Level.LAST_COPY);
         cluster.crash("a");
         assertThat(cluster.startInSync("a").get(0).log().status().redundancy().level())
                 .isEqualTo(Redundancy.Level.LAST_COPY);
@@ -99,7 +98,7 @@ class RedundancyTest {
     void shouldCountItselfAsMissingUntilItIsInSync() throws Exception {
         cluster.startInSync("a", "b", "c");
         cluster.crash("c");
-        TestCluster.await(
+        Await.until(
                 "c is missed",
                 () -> cluster.running
                                 .get("a")
@@ -110,7 +109,7 @@ class RedundancyTest {
                                 .size()
                         == 2);
         Running c = cluster.startInSync("c").get(0);
-        TestCluster.await("it is told", () -> told(c).size() == 2);
+        Await.until("it is told", () -> told(c).size() == 2);
         assertThat(told(c))
                 .containsExactly(
                         redundancy(Redundancy.Level.REDUCED, 1, List.of("a", "b"), "c"),
@@ -122,11 +121,11 @@ class RedundancyTest {
         cluster.startInSync("a", "b");
         cluster.crash("a");
         Running b = cluster.running.get("b");
-        TestCluster.await(
+        Await.until(
                 "b leads alone", () -> b.log().status().redundancy().inSync().size() == 1);
         cluster.crash("b");
         Running a = cluster.start("a");
-        TestCluster.await("it is told", () -> told(a).size() == 1);
+        Await.until("it is told", () -> told(a).size() == 1);
         assertThat(told(a)).containsExactly(redundancy(Redundancy.Level.LAST_COPY, 1, List.of("b"), "a"));
         assertThat(a.events()).anySatisfy(event -> assertThat(event)
                 .isInstanceOfSatisfying(HaEvent.RedundancyChanged.class, changed -> assertThat(changed.reason())
@@ -154,8 +153,7 @@ class RedundancyTest {
         a.log().submit(bytes("x")).get(20, TimeUnit.SECONDS);
 
         cluster.crash("b");
-        TestCluster.await(
-                "a is alone", () -> a.log().status().redundancy().inSync().size() == 1);
+        Await.until("a is alone", () -> a.log().status().redundancy().inSync().size() == 1);
         assertThat(a.log().status().redundancy())
                 .isEqualTo(redundancy(Redundancy.Level.REFUSING, 2, List.of("a"), "b"));
         assertThatThrownBy(() -> a.log().submit(bytes("y")).get(20, TimeUnit.SECONDS))
@@ -177,13 +175,13 @@ class RedundancyTest {
         assertThat(registry.get("handover.role").tag("role", "leader").gauge().value())
                 .isEqualTo(1);
         assertThat(gauge(registry, "handover.commit.index")).isGreaterThan(1);
-        TestCluster.await("b's lag is known", () -> gauge(registry, "handover.follower.lag") == 0);
-        TestCluster.await("b is counted", () -> gauge(registry, "handover.followers") == 1);
+        Await.until("b's lag is known", () -> gauge(registry, "handover.follower.lag") == 0);
+        Await.until("b is counted", () -> gauge(registry, "handover.followers") == 1);
 
         cluster.crash("b");
-        TestCluster.await("it is seen", () -> gauge(registry, "handover.redundancy") == 1);
+        Await.until("it is seen", () -> gauge(registry, "handover.redundancy") == 1);
         assertThat(gauge(registry, "handover.missing")).isEqualTo(1);
-        TestCluster.await(
+        Await.until(
                 "it was counted",
                 () -> registry.get("handover.configuration.changes").counter().count() >= 1
                         && registry.get("handover.connections.lost").counter().count() >= 1);
@@ -201,7 +199,7 @@ class RedundancyTest {
         try (HandoverMetrics metrics = new HandoverMetrics(b.node())) {
             metrics.bindTo(registry);
             cluster.crash("a");
-            TestCluster.await(
+            Await.until(
                     "a take-over was measured",
                     () -> registry.get("handover.takeover").timer().count() == 1);
             assertThat(registry.get("handover.takeover").timer().totalTime(TimeUnit.MILLISECONDS))
@@ -211,7 +209,7 @@ class RedundancyTest {
             cluster.start("a"); // its connection is news, and news are when meters are swept
             ReplicatedLog other = b.node().join(dev.handover.GroupId.of("other"), cluster.machines.get());
             other.awaitLeader(TestCluster.LONG).get(30, TimeUnit.SECONDS);
-            TestCluster.await(
+            Await.until(
                     "the group's meters are gone, the other's are there",
                     () -> registry.find("handover.epoch")
                                     .tag("group", GROUP.value())

@@ -3,6 +3,7 @@ package dev.handover.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.continuity.Continuity;
 import dev.handover.metrics.HandoverMetrics;
 import dev.handover.ops.OpsItem;
@@ -27,7 +28,7 @@ class RisksShownTest {
                         .tag("severity", severity)
                         .gauge()
                         .value();
-                TestCluster.await(
+                Await.until(
                         "one copy, and no archive",
                         () -> count.applyAsDouble("critical") == 1 && count.applyAsDouble("warning") == 1);
 

@@ -1,10 +1,10 @@
 package dev.handover.replication;
 
-import static dev.handover.replication.VotingNodes.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.metrics.PrometheusMetrics;
 import dev.handover.ops.OpsItem;
@@ -78,8 +78,8 @@ class SharedStateShownTest {
         there.map("prices").put("tea", "3.20");
         there.map("prices").put("milk", "1.10");
         there.counter("invoices").add(7);
-        await("a call waits", () -> gauge("handover.shared.lock.waiting", "lock", "billing") == 1);
-        await("the counter is there", () -> gauge("handover.shared.counters") == 1);
+        Await.until("a call waits", () -> gauge("handover.shared.lock.waiting", "lock", "billing") == 1);
+        Await.until("the counter is there", () -> gauge("handover.shared.counters") == 1);
 
         assertThat(gauge("handover.shared.lock.held", "lock", "billing")).isBetween(1.0, 120.0);
         assertThat(gauge("handover.shared.capacity"))
@@ -102,12 +102,12 @@ class SharedStateShownTest {
 
         own.close();
         assertThat(waiting.get(30, TimeUnit.SECONDS)).isNotNull();
-        await("a is no longer the owner", () -> gauge("handover.shared.lock.held", "lock", "billing") == 0);
+        Await.until("a is no longer the owner", () -> gauge("handover.shared.lock.held", "lock", "billing") == 0);
         assertThat(item("shared state", "shared: locks").detail()).contains("billing: held by b");
         other.close();
 
         a.log(GROUP).orElseThrow().close();
-        await("the meters are removed", () -> !metrics.scrape().contains("handover_shared"));
+        Await.until("the meters are removed", () -> !metrics.scrape().contains("handover_shared"));
         assertThat(ops.snapshot().toJson()).doesNotContain("shared state");
     }
 
@@ -115,7 +115,7 @@ class SharedStateShownTest {
     void shouldShowTheOutboxOfAGroupThatWasJoinedAgain() throws Exception {
         ReplicatedLog plain = a.join(GROUP, Command::payload);
         plain.awaitInSync(VotingNodes.LIMIT).get();
-        await("the group has meters", () -> gauge("handover.leads") == 1);
+        Await.until("the group has meters", () -> gauge("handover.leads") == 1);
         assertThat(metrics.scrape()).doesNotContain("handover_outbox", "handover_shared");
         MailMachine machine = new MailMachine();
         CompletableFuture<Void> joined = new CompletableFuture<Void>().completeOnTimeout(null, 60, TimeUnit.SECONDS);
@@ -126,7 +126,8 @@ class SharedStateShownTest {
         log.awaitInSync(VotingNodes.LIMIT).get();
         log.submit("one two".getBytes(UTF_8)).get();
 
-        await("the messages wait", () -> gauge("handover.outbox.messages") == 2 && gauge("handover.outbox.age") > 0);
+        Await.until(
+                "the messages wait", () -> gauge("handover.outbox.messages") == 2 && gauge("handover.outbox.age") > 0);
         assertThat(metrics.scrape())
                 .contains(
                         "handover_outbox_size_bytes{group=\"shared\",node=\"a\"} 134.0",
@@ -135,7 +136,7 @@ class SharedStateShownTest {
         assertThat(item("outboxes", "shared").detail()).isEqualTo("134 B of 64.0 MiB");
 
         machine.outbox().deliver(messages -> {});
-        await("they are delivered", () -> gauge("handover.outbox.messages") == 0);
+        Await.until("they are delivered", () -> gauge("handover.outbox.messages") == 0);
         assertThat(gauge("handover.outbox.age")).isZero();
         assertThat(item("outboxes", "shared").state()).isEqualTo("empty");
     }
@@ -145,13 +146,13 @@ class SharedStateShownTest {
         SharedState shared = SharedState.join(a);
         List<String> hostile = List.of("\"} 1\nup{a=\"", "\\", "", "\ud800", "\ud801", "\0", "x".repeat(60_000));
         hostile.forEach(name -> shared.map(name).put("key", "value"));
-        await("each has a series", () -> gauge("handover.shared.maps") == hostile.size());
+        Await.until("each has a series", () -> gauge("handover.shared.maps") == hostile.size());
         assertThat(metrics.registry().find("handover.shared.map.entries").gauges())
                 .hasSameSizeAs(hostile);
         for (int i = 0; i < 60; i++) {
             shared.map("map-" + i).put("key", "value");
         }
-        await("all are counted", () -> gauge("handover.shared.maps") == hostile.size() + 60);
+        Await.until("all are counted", () -> gauge("handover.shared.maps") == hostile.size() + 60);
 
         String scrape = new String(metrics.scrape().getBytes(UTF_8), UTF_8);
         assertThat(scrape.lines().filter(line -> line.startsWith("handover_shared_map_entries{")))

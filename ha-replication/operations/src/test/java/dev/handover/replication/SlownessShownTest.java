@@ -1,9 +1,9 @@
 package dev.handover.replication;
 
 import static dev.handover.replication.TestCluster.GROUP;
-import static dev.handover.replication.VotingNodes.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.metrics.PrometheusMetrics;
 import dev.handover.ops.OpsItem;
 import dev.handover.ops.OpsLevel;
@@ -43,7 +43,7 @@ class SlownessShownTest {
 
                 Running b = cluster.startInSync("b").get(0);
                 cluster.logs.slowForce(GROUP, a.node().id(), Duration.ofMillis(60));
-                await("the page names the disk", () -> {
+                Await.until("the page names the disk", () -> {
                     b.log().submit(new byte[10]).get();
                     return speed(ops).detail().startsWith("the disk is slow: a sync takes ");
                 });
@@ -55,11 +55,11 @@ class SlownessShownTest {
                 assertThat(metrics.scrape()).contains("handover_slow{node=\"a\"} 1.0");
 
                 cluster.logs.slowForce(GROUP, a.node().id(), Duration.ZERO);
-                await("it recovers", () -> {
+                Await.until("it recovers", () -> {
                     b.log().submit(new byte[10]).get();
                     return speed(ops).detail().startsWith("well for ");
                 });
-                await("it is no longer slow", () -> {
+                Await.until("it is no longer slow", () -> {
                     a.node().runtime().slowness().skip(Duration.ofMinutes(1));
                     return speed(ops).level() == OpsLevel.OK;
                 });

@@ -2,10 +2,10 @@ package dev.handover.replication;
 
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
-import static dev.handover.replication.TestCluster.await;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.Role;
 import dev.handover.event.HaEvent;
 import dev.handover.metrics.HandoverMetrics;
@@ -50,14 +50,16 @@ class StalledLeaderTest {
                 OpsModel ops = OpsModel.of(a.node())) {
             metrics.bindTo(registry);
             cluster.store.reachable(false);
-            await("the store is known to be away", () -> !a.node().storeStatus().reachable());
+            Await.until(
+                    "the store is known to be away",
+                    () -> !a.node().storeStatus().reachable());
             a.log().submit(bytes("one")).get(20, TimeUnit.SECONDS);
             assertThat(gauge("handover.leads")).as("both copies are there").isEqualTo(1);
             assertThat(a.log().status().stalled()).isNull();
 
             cluster.crash("b");
             CompletableFuture<byte[]> waiting = a.log().submit(bytes("two"));
-            await("it is noticed", () -> !stalls(a).isEmpty());
+            Await.until("it is noticed", () -> !stalls(a).isEmpty());
             String reason = a.log().status().stalled();
             assertThat(reason)
                     .startsWith("this leader can commit nothing until ZooKeeper answers, or node b is connected again")
@@ -77,7 +79,7 @@ class StalledLeaderTest {
             assertThat(waiting).isNotDone();
 
             cluster.store.reachable(true);
-            await("it goes on alone", () -> stalls(a).size() == 2);
+            Await.until("it goes on alone", () -> stalls(a).size() == 2);
             assertThat(stalls(a).get(1))
                     .matches(event -> event.over() && event.detail().equals("commits again"));
             assertThat(a.log().submit(bytes("three")).get(20, TimeUnit.SECONDS)).isNotEmpty();
@@ -90,9 +92,10 @@ class StalledLeaderTest {
     void shouldNameAStoreThatRefusesTheNode() throws Exception {
         Running a = cluster.startInSync("a", "b").get(0);
         cluster.store.refusal("NOAUTH at /handover/groups/g/config");
-        await("the refusal is known", () -> !a.node().storeStatus().refused().isEmpty());
+        Await.until(
+                "the refusal is known", () -> !a.node().storeStatus().refused().isEmpty());
         cluster.crash("b");
-        await("it is noticed", () -> a.log().status().stalled() != null);
+        Await.until("it is noticed", () -> a.log().status().stalled() != null);
         assertThat(a.log().status().stalled())
                 .contains("until ZooKeeper accepts this node's credentials, or node b", "NOAUTH");
     }
@@ -107,13 +110,13 @@ class StalledLeaderTest {
         a.node().runtime().pauses().beat(System.nanoTime(), System.currentTimeMillis() + PauseWatch.LONG_MILLIS);
         long committed = a.log().status().commitIndex();
         a.log().submit(bytes("three"));
-        await("it is noticed", () -> a.log().status().stalled() != null);
+        Await.until("it is noticed", () -> a.log().status().stalled() != null);
         assertThat(a.log().status().stalled())
                 .startsWith("this leader can commit nothing until ZooKeeper answers")
                 .contains("whether the group was restored elsewhere");
         assertThat(a.log().status().commitIndex()).isEqualTo(committed);
         cluster.store.reachable(true);
-        await("it goes on", () -> a.log().status().commitIndex() > committed);
+        Await.until("it goes on", () -> a.log().status().commitIndex() > committed);
     }
 
     @Test

@@ -10,10 +10,11 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NotLeaderException;
-import dev.handover.Tier;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.event.HaEvent;
 import dev.handover.metrics.HandoverMetrics;
@@ -95,7 +96,7 @@ class StoreWatchTest {
             assertThat(reachable(registry)).containsOnly(0.0).hasSize(6);
 
             cluster.store.reachable(true);
-            TestCluster.await("it is back", () -> coordination(a).size() == 12);
+            Await.until("it is back", () -> coordination(a).size() == 12);
             assertThat(a.node().storeStatus()).isEqualTo(new StoreStatus(true, "", Set.of()));
             assertThat(reachable(registry)).containsOnly(1.0).hasSize(6);
         }
@@ -113,18 +114,18 @@ class StoreWatchTest {
             metrics.bindTo(registry);
             assertThat(reachable(registry)).containsOnly(1.0);
             cluster.store.refusal("NOAUTH at /handover/groups/g/config");
-            TestCluster.await("it is reported", () -> coordination(a).size() == 1);
+            Await.until("it is reported", () -> coordination(a).size() == 1);
             assertThat(coordination(a).get(0).reachable()).isFalse();
             assertThat(coordination(a).get(0).detail()).contains("refuses this node", "NOAUTH");
             assertThat(reachable(registry)).containsOnly(0.0);
             assertThat(a.node().storeStatus().refused()).containsOnlyKeys(GROUP);
 
             Running b = cluster.start("b");
-            TestCluster.await(
+            Await.until(
                     "also of a node that cannot begin", () -> coordination(b).size() == 1);
 
             cluster.store.refusal(null);
-            TestCluster.await("it is over", () -> coordination(a).size() == 2);
+            Await.until("it is over", () -> coordination(a).size() == 2);
             assertThat(coordination(a).get(1).reachable()).isTrue();
             assertThat(reachable(registry)).containsOnly(1.0);
             b.log().awaitInSync(LONG).get(20, TimeUnit.SECONDS);
@@ -144,7 +145,7 @@ class StoreWatchTest {
     void shouldTellCallersThatTheStoreKeepsTheGroupWithoutALeader() throws Exception {
         Running b = cluster.startInSync("a", "b").get(1);
         cluster.store.reachable(false);
-        TestCluster.await("it is reported", () -> coordination(b).size() == 1);
+        Await.until("it is reported", () -> coordination(b).size() == 1);
         cluster.crash("a");
         assertThatThrownBy(() -> b.log().submit(bytes("x")).get(20, TimeUnit.SECONDS))
                 .hasCauseInstanceOf(NotLeaderException.class)
@@ -162,7 +163,7 @@ class StoreWatchTest {
         }
         long before = cluster.store.reads();
         long since = System.nanoTime();
-        TestCluster.await("three more questions", () -> cluster.store.reads() >= before + 3);
+        Await.until("three more questions", () -> cluster.store.reads() >= before + 3);
         assertThat(System.nanoTime() - since)
                 .as("two pauses of two seconds at least")
                 .isGreaterThan(TimeUnit.MILLISECONDS.toNanos(3500));
@@ -174,12 +175,12 @@ class StoreWatchTest {
         Optional<VersionedConfiguration> old = cluster.store.backup(GROUP);
         Running b = cluster.start("b");
         b.log().awaitInSync(LONG).get(20, TimeUnit.SECONDS);
-        TestCluster.await(
+        Await.until(
                 "a knows it", () -> a.log().status().configuration().inSync().size() == 2);
         Optional<VersionedConfiguration> newest = cluster.store.backup(GROUP);
 
         cluster.store.restore(GROUP, old);
-        TestCluster.await(
+        Await.until(
                 "both notice it",
                 () -> rolledBack(a).size() == 1 && rolledBack(b).size() == 1);
         assertThat(rolledBack(b).get(0)).matches(event -> !event.over() && event.storedEpoch() < event.seenEpoch());
@@ -196,7 +197,7 @@ class StoreWatchTest {
         assertThat(cluster.store.backup(GROUP)).as("nothing was changed there").isEqualTo(old);
 
         cluster.store.restore(GROUP, newest);
-        TestCluster.await("it is over", () -> rolledBack(b).size() == 2);
+        Await.until("it is over", () -> rolledBack(b).size() == 2);
         assertThat(rolledBack(b).get(1).over()).isTrue();
         assertThat(b.log().submit(bytes("z")).get(20, TimeUnit.SECONDS)).isNotEmpty();
         assertThat(b.journal().commands).containsExactly("x", "z");
@@ -206,7 +207,7 @@ class StoreWatchTest {
     void shouldNoticeThatTheStoreWasWiped() throws Exception {
         Running a = cluster.startInSync("a").get(0);
         cluster.store.restore(GROUP, Optional.empty());
-        TestCluster.await("noticed", () -> rolledBack(a).size() == 1);
+        Await.until("noticed", () -> rolledBack(a).size() == 1);
         assertThat(rolledBack(a).get(0).storedEpoch()).isZero();
         a.log().submit(bytes("x")).get(20, TimeUnit.SECONDS);
     }
@@ -217,7 +218,7 @@ class StoreWatchTest {
         a.log().submit(bytes("x")).get(20, TimeUnit.SECONDS);
         cluster.store.restore(GROUP, Optional.empty());
         Running c = cluster.start("c");
-        TestCluster.await("a has stopped", () -> a.log().status().role() == Role.FAULTED);
+        Await.until("a has stopped", () -> a.log().status().role() == Role.FAULTED);
         assertThat(a.log().status().fault()).contains("two histories", "epoch 1");
         assertThat(c.log().submit(bytes("y")).get(20, TimeUnit.SECONDS)).isNotEmpty();
     }

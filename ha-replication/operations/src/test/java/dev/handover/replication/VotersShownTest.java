@@ -1,8 +1,8 @@
 package dev.handover.replication;
 
-import static dev.handover.replication.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.metrics.HandoverMetrics;
 import dev.handover.ops.OpsItem;
@@ -53,36 +53,36 @@ class VotersShownTest {
         try (HandoverMetrics metrics = new HandoverMetrics(a);
                 OpsModel ops = OpsModel.of(a)) {
             metrics.bindTo(registry);
-            await("all vote", () -> gauge("handover.voters.missing") == 0);
+            Await.until("all vote", () -> gauge("handover.voters.missing") == 0);
             assertThat(gauge("handover.voters")).isEqualTo(3);
             assertThat(voters(ops).level()).isEqualTo(OpsLevel.OK);
             assertThat(voters(ops).detail()).isEqualTo("voters: a, b, c");
 
             nodes.crash("b");
-            await("one is missing", () -> gauge("handover.voters.missing") == 1);
-            await("the page shows it", () -> voters(ops).level() == OpsLevel.WARN);
+            Await.until("one is missing", () -> gauge("handover.voters.missing") == 1);
+            Await.until("the page shows it", () -> voters(ops).level() == OpsLevel.WARN);
             assertThat(voters(ops).state()).isEqualTo("1 of 3 is missing");
             assertThat(voters(ops).detail()).contains("voter b: not connected. If another voter fails, failovers wait");
             assertThat(ops.snapshot().toJson()).contains("{\"kind\":\"configuration store\",\"name\":\"voters\"");
-            await(
+            Await.until(
                     "a goes on with c",
                     () -> log.status().configuration().inSync().size() == 2);
 
             nodes.crash("c");
-            await("most are missing", () -> voters(ops).level() == OpsLevel.BAD);
+            Await.until("most are missing", () -> voters(ops).level() == OpsLevel.BAD);
             assertThat(voters(ops).detail()).contains("Most voters are missing");
             log.submit(new byte[1]);
-            await("it is stalled", () -> log.status().stalled() != null);
+            Await.until("it is stalled", () -> log.status().stalled() != null);
             assertThat(log.status().stalled())
                     .startsWith("this leader can commit nothing until the voters answer, or node c")
                     .contains("voter b: not connected; voter c: not connected. Most voters are missing");
-            await("the store is away", () -> gauge("handover.store.reachable") == 0);
+            Await.until("the store is away", () -> gauge("handover.store.reachable") == 0);
             assertThat(ops.health().leader("orders").get(5, TimeUnit.SECONDS))
                     .matches(answer -> !answer.ok() && answer.detail().contains("Most voters are missing"));
 
             nodes.start("b", builder -> {});
-            await("most answer again", () -> voters(ops).level() == OpsLevel.WARN);
-            await("it commits again", () -> log.status().stalled() == null);
+            Await.until("most answer again", () -> voters(ops).level() == OpsLevel.WARN);
+            Await.until("it commits again", () -> log.status().stalled() == null);
         }
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Registration;
@@ -15,7 +16,6 @@ import dev.handover.replication.InMemoryNetwork;
 import dev.handover.replication.MailMachine;
 import dev.handover.replication.Outbox;
 import dev.handover.replication.ReplicatedLog;
-import dev.handover.replication.VotingNodes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,12 +58,11 @@ class OutboxRestoreTest {
             ReplicatedLog log = node.join(GROUP, machine);
             Registration sender = machine.outbox().deliver(live::addAll);
             submit(log, "a b c");
-            VotingNodes.await(
-                    "they are delivered", () -> machine.outbox().backlog().messages() == 0);
+            Await.until("they are delivered", () -> machine.outbox().backlog().messages() == 0);
             sender.close();
             submit(log, "d e");
             long last = log.status().commitIndex();
-            VotingNodes.await(
+            Await.until(
                     "all is archived",
                     () -> node.archiveStatus(GROUP).orElseThrow().archivedIndex() >= last);
         }
@@ -109,7 +108,7 @@ class OutboxRestoreTest {
                 machine.outbox().deliver(delivered::addAll);
                 ReplicatedLog log = node.join(GROUP, machine);
                 submit(log, "f");
-                VotingNodes.await("the rest is delivered", () -> delivered.size() >= 3);
+                Await.until("the rest is delivered", () -> delivered.size() >= 3);
             }
             assertThat(delivered).extracting(OutboxRestoreTest::text).containsExactly("d", "e", "f");
             live.addAll(delivered);

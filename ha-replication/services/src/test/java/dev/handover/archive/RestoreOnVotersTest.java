@@ -1,10 +1,10 @@
 package dev.handover.archive;
 
 import static dev.handover.replication.VotingNodes.LIMIT;
-import static dev.handover.replication.VotingNodes.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Tier;
@@ -67,14 +67,15 @@ class RestoreOnVotersTest {
             ReplicatedLog log = join(d);
             assertThat(log.submit(new byte[1]).get(20, TimeUnit.SECONDS)).containsExactly(1);
             long last = log.status().commitIndex();
-            await("it is archived", () -> d.archiveStatus(GROUP).orElseThrow().archivedIndex() >= last);
+            Await.until(
+                    "it is archived", () -> d.archiveStatus(GROUP).orElseThrow().archivedIndex() >= last);
             try (ConfigurationStore store = nodes.connect()) {
                 RehearsalReport report = Rehearsal.of(archive, GROUP, Counter::new)
                         .directory(directory)
                         .live(store)
                         .run();
                 assertThat(report.lostEntries()).as(report.toString()).isZero();
-                await("the rehearsal is recorded", () -> Continuity.of(d).proofs().stream()
+                Await.until("the rehearsal is recorded", () -> Continuity.of(d).proofs().stream()
                         .anyMatch(proof -> proof.failure() == Failure.RESTORED && proof.last() != null));
 
                 Restore restore = Restore.from(archive, GROUP)
@@ -85,7 +86,7 @@ class RestoreOnVotersTest {
                         .isInstanceOf(RestoreRefusedException.class)
                         .hasMessageContaining("node d runs");
                 nodes.crash("d");
-                await("d is no longer announced", () -> {
+                Await.until("d is no longer announced", () -> {
                     try {
                         restore.plan(store, List.of()).carryOut(directory.resolve("e"), progress -> {});
                         return true;

@@ -3,10 +3,10 @@ package dev.handover.shared;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.ReplicaClosedException;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
-import dev.handover.replication.VotingNodes;
 import dev.handover.testkit.InMemoryCluster;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -55,8 +55,7 @@ class LockOwnersTest {
         Thread thread = new Thread(call);
         thread.setDaemon(true);
         thread.start();
-        VotingNodes.await(
-                "the call waits", () -> state.status().locks().stream().anyMatch(lock -> lock.waiting() == 1));
+        Await.until("the call waits", () -> state.status().locks().stream().anyMatch(lock -> lock.waiting() == 1));
         return call;
     }
 

@@ -1,9 +1,9 @@
 package dev.handover.takeover.bluegreen;
 
 import static dev.handover.replication.VotingNodes.LIMIT;
-import static dev.handover.replication.VotingNodes.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.replication.HaNode;
@@ -41,7 +41,7 @@ class BlueGreenOnVotersTest {
                         .start());
             }
             BlueGreen blue = instances.get(0);
-            await(
+            Await.until(
                     "blue is live and sees green",
                     () -> blue.isLive()
                             && blue.check("green").get(20, TimeUnit.SECONDS).isEmpty());

@@ -15,6 +15,7 @@ import static dev.handover.event.HaEvent.SwitchStep.WARM;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.ReplicaClosedException;
 import dev.handover.SwitchRefusedException;
 import dev.handover.continuity.Clue;
@@ -73,7 +74,7 @@ class BlueGreenTest {
         One blue = service.instances.get("b1");
         CompletableFuture<SwitchResult> back =
                 switchTo("g1", plan("blue").withApprovalBefore(Duration.ofSeconds(20), COMMIT));
-        TestService.await("blue bakes", () -> blue.blueGreen.status().step() == BAKE);
+        Await.until("blue bakes", () -> blue.blueGreen.status().step() == BAKE);
         blue.blueGreen.abort("enough seen").get(20, TimeUnit.SECONDS);
         SwitchResult rolledBack = result(back);
         assertThat(rolledBack.outcome()).isEqualTo(ROLLED_BACK);
@@ -81,7 +82,7 @@ class BlueGreenTest {
         assertThat(rolledBack.generation()).isEqualTo(4);
         service.awaitLedBy("green");
         long before = served.get();
-        TestService.await("it goes on", () -> served.get() > before + 200);
+        Await.until("it goes on", () -> served.get() > before + 200);
         endLoad();
         System.out.printf(
                 "blue-green under 32 clients: %d requests; longest request %.1f ms undisturbed, %.1f ms around a switch, %.1f ms around a switch that was rolled back%n",
@@ -150,7 +151,7 @@ class BlueGreenTest {
         service.instances.get("b1").toldMillis = 10;
         service.instances.get("g1").toldMillis = 30;
         load(8, 0);
-        TestService.await("there is something to compare with", () -> served.get() > 200);
+        Await.until("there is something to compare with", () -> served.get() > 200);
         SwitchResult result = result(switchTo("b1", plan("green").withBakeTime(Duration.ofSeconds(3))));
         assertThat(result.outcome()).isEqualTo(ROLLED_BACK);
         assertThat(result.reason()).contains("slower than before");
@@ -165,7 +166,7 @@ class BlueGreenTest {
         startAll("b1", "g1");
         service.instances.get("g1").failsEvery = 10;
         load(8, 1);
-        TestService.await("there is something to compare with", () -> served.get() > 200);
+        Await.until("there is something to compare with", () -> served.get() > 200);
         SwitchResult result = result(switchTo("b1", plan("green").withBakeTime(Duration.ofSeconds(3))));
         assertThat(result.outcome()).isEqualTo(ROLLED_BACK);
         assertThat(result.reason()).contains("more errors than before");
@@ -176,7 +177,7 @@ class BlueGreenTest {
     }
 
     private static void assertRollBackIsAnIncident(HaNode node) throws Exception {
-        TestService.await("the incident is over", () -> Continuity.of(node).incidents().stream()
+        Await.until("the incident is over", () -> Continuity.of(node).incidents().stream()
                 .anyMatch(incident -> !incident.isOpen()));
         assertThat(Continuity.of(node).incidents()).singleElement().satisfies(incident -> {
             assertThat(incident.troubles()).extracting(Trouble::kind).containsOnly(Trouble.Kind.ROLLED_BACK);
@@ -233,7 +234,7 @@ class BlueGreenTest {
         One green = service.instances.get("g1");
         CompletableFuture<SwitchResult> result =
                 switchTo("g1", plan("green").withApprovalBefore(Duration.ofSeconds(60), COMMIT));
-        TestService.await("green bakes", () -> green.blueGreen.status().step() == BAKE);
+        Await.until("green bakes", () -> green.blueGreen.status().step() == BAKE);
         service.awaitLedBy("green");
         AtomicBoolean once = killWhenItBegins("b1", ROLL_BACK, "b1");
         green.blueGreen.abort("enough seen").get(20, TimeUnit.SECONDS);
@@ -268,7 +269,7 @@ class BlueGreenTest {
 
     /** An instance hears of every step, though perhaps only when the others have ended the switch. */
     private static void awaitKill(AtomicBoolean once) throws Exception {
-        TestService.await("the step has been heard of, and somebody killed", once::get);
+        Await.until("the step has been heard of, and somebody killed", once::get);
     }
 
     private AtomicBoolean killWhenItBegins(String heardBy, SwitchStep step, String victim) {
@@ -305,17 +306,17 @@ class BlueGreenTest {
         CompletableFuture<SwitchResult> result =
                 switchTo("g1", plan("green").withApprovalBefore(Duration.ofSeconds(30), COMMIT));
         One green = service.instances.get("g1");
-        TestService.await("green bakes", () -> green.blueGreen.status().step() == BAKE);
+        Await.until("green bakes", () -> green.blueGreen.status().step() == BAKE);
         service.awaitLedBy("green");
         service.kill("b1");
-        TestService.await("blue is gone", () -> TestService.GROUPS.stream()
+        Await.until("blue is gone", () -> TestService.GROUPS.stream()
                 .allMatch(group -> service.store
                                 .configuration(group)
                                 .orElseThrow()
                                 .inSync()
                                 .size()
                         == 1));
-        TestService.await(
+        Await.until(
                 "it waits for the approval",
                 () -> green.blueGreen.status().reason().contains("COMMIT waits"));
         for (int i = 0; i < 20; i++) { // each is a chance to raise it
@@ -324,7 +325,7 @@ class BlueGreenTest {
         assertThat(level()).isEqualTo(1);
         green.blueGreen.approve(COMMIT).get(20, TimeUnit.SECONDS);
         assertThat(result(result).outcome()).isEqualTo(COMMITTED);
-        TestService.await("the level is raised after the commit", () -> {
+        Await.until("the level is raised after the commit", () -> {
             green.serve(0);
             green.serve(1);
             return level() == 2;
@@ -336,7 +337,7 @@ class BlueGreenTest {
         service.settings = builder -> builder.minInSync(2);
         startAll("b1", "b2", "g1");
         One blue = service.instances.get("b1");
-        TestService.await(
+        Await.until(
                 "it is known what stands against it",
                 () -> blue.blueGreen.check("green").get(20, TimeUnit.SECONDS).stream()
                         .anyMatch(problem -> problem.contains("minInSync is 2")));
@@ -349,7 +350,7 @@ class BlueGreenTest {
         service.start("g2");
         CompletableFuture<SwitchResult> open =
                 switchTo("b1", plan("green").withApprovalBefore(Duration.ofSeconds(30), SWITCH));
-        TestService.await("it waits", () -> blue.blueGreen.status().reason().contains("SWITCH waits for an approval"));
+        Await.until("it waits", () -> blue.blueGreen.status().reason().contains("SWITCH waits for an approval"));
         assertRefused(blue.blueGreen.switchTo(plan("green")), "is open, in step GATE");
         assertRefused(blue.blueGreen.approve(DRAIN), "only of [SWITCH]");
         service.instances.get("g2").blueGreen.approve(SWITCH).get(20, TimeUnit.SECONDS);
@@ -450,7 +451,7 @@ class BlueGreenTest {
     private long longestOf(Duration time) throws Exception {
         long until = System.nanoTime() + time.toNanos();
         longestNanos.set(0);
-        TestService.await("time passes under load", () -> System.nanoTime() - until > 0);
+        Await.until("time passes under load", () -> System.nanoTime() - until > 0);
         return longestNanos.get();
     }
 

@@ -3,6 +3,7 @@ package dev.handover.takeover.bluegreen;
 import static dev.handover.event.HaEvent.SwitchStep.COMMITTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -49,7 +50,7 @@ class LivePriorityTest {
         TestService.GROUPS.forEach(group -> before.put(
                 group, service.store.configuration(group).orElseThrow().epoch()));
         long end = System.nanoTime() + time.toNanos();
-        TestService.await("time passes", () -> {
+        Await.until("time passes", () -> {
             for (GroupId group : TestService.GROUPS) {
                 Configuration now = service.store.configuration(group).orElseThrow();
                 if (now.epoch() > before.getOrDefault(group, 0L) && now.reason().startsWith("transfer")) {
@@ -77,7 +78,7 @@ class LivePriorityTest {
         SwitchResult result =
                 service.instances.get("b1").blueGreen.switchTo(plan).get(60, TimeUnit.SECONDS);
         assertThat(result.outcome()).as(result.reason()).isEqualTo(COMMITTED);
-        TestService.await("the green one of the higher priority leads", () -> TestService.GROUPS.stream()
+        Await.until("the green one of the higher priority leads", () -> TestService.GROUPS.stream()
                 .allMatch(group -> leader(group).equals("g2")));
 
         assertThat(transfersDuring(FAILURE_TIMEOUT.multipliedBy(14)))
@@ -99,7 +100,7 @@ class LivePriorityTest {
         TestService.One green = service.instances.get("g1");
         green.logs.get(0).close();
         start("b2", 0);
-        TestService.await("b2 is favoured", () -> {
+        Await.until("b2 is favoured", () -> {
             Map<NodeId, Integer> ranks = green.node.leaderRanks(TestService.GROUPS.get(1));
             return ranks.getOrDefault(NodeId.of("b2"), 0) > ranks.getOrDefault(NodeId.of("g1"), 0);
         });

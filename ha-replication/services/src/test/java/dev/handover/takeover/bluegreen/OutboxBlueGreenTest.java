@@ -1,10 +1,10 @@
 package dev.handover.takeover.bluegreen;
 
 import static dev.handover.replication.VotingNodes.LIMIT;
-import static dev.handover.replication.VotingNodes.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.replication.HaNode;
@@ -58,7 +58,7 @@ class OutboxBlueGreenTest {
                         .start());
             }
             BlueGreen blue = instances.get(0);
-            await(
+            Await.until(
                     "blue can switch",
                     () -> blue.isLive()
                             && blue.check("green").get(20, TimeUnit.SECONDS).isEmpty());
@@ -71,15 +71,15 @@ class OutboxBlueGreenTest {
                 }
             });
             writer.start();
-            await("blue delivers", () -> recipient.inOrder().size() > 50);
+            Await.until("blue delivers", () -> recipient.inOrder().size() > 50);
             SwitchResult result = blue.switchTo(SwitchPlan.to("green").withBakeTime(Duration.ofMillis(100)))
                     .get(60, TimeUnit.SECONDS);
             assertThat(result.outcome()).as(result.reason()).isEqualTo(SwitchStep.COMMITTED);
             int before = recipient.inOrder().size();
-            await("green delivers", () -> recipient.inOrder().size() > before + 50);
+            Await.until("green delivers", () -> recipient.inOrder().size() > before + 50);
             ended.set(true);
             writer.join();
-            await("all arrive", () -> recipient.inOrder().size() == written.size());
+            Await.until("all arrive", () -> recipient.inOrder().size() == written.size());
             assertThat(recipient.inOrder())
                     .isEqualTo(IntStream.range(0, written.size())
                             .mapToObj(i -> "m" + i)

@@ -1,5 +1,6 @@
 package dev.handover.takeover.bluegreen;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.event.HaEvent;
@@ -150,11 +151,11 @@ final class TestService implements AutoCloseable {
                 .tick(Duration.ofMillis(10))
                 .standbyDelay(Duration.ofMillis(200))
                 .start();
-        await(name + " is in sync", () -> GROUPS.stream().allMatch(group -> store.configuration(group).stream()
+        Await.until(name + " is in sync", () -> GROUPS.stream().allMatch(group -> store.configuration(group).stream()
                 .flatMap(configuration -> configuration.inSync().stream())
                 .anyMatch(replica -> replica.node().equals(node.id()))));
         for (One other : instances.values()) { // or it refuses to switch to a colour of which it knows nobody
-            await(
+            Await.until(
                     other.node.id() + " has heard of " + name,
                     () -> other.blueGreen.check(colour(name)).get(20, TimeUnit.SECONDS).stream()
                             .noneMatch(problem -> problem.startsWith("no instance")));
@@ -188,7 +189,7 @@ final class TestService implements AutoCloseable {
 
     /** Waits until instances of that colour lead every group. */
     void awaitLedBy(String colour) throws Exception {
-        await("every group is led by " + colour, () -> {
+        Await.until("every group is led by " + colour, () -> {
             for (GroupId group : GROUPS) {
                 boolean led = store.configuration(group)
                         .map(configuration ->
@@ -205,12 +206,8 @@ final class TestService implements AutoCloseable {
     }
 
     void awaitLive(String colour) throws Exception {
-        await("everybody sees that " + colour + " is live", () -> instances.values().stream()
+        Await.until("everybody sees that " + colour + " is live", () -> instances.values().stream()
                 .allMatch(one -> colour.equals(one.blueGreen.status().live())));
-    }
-
-    static void await(String what, Callable<Boolean> condition) throws Exception {
-        TestNodes.await(LIMIT, () -> what, condition);
     }
 
     GroupStatus status(String name, GroupId group) {

@@ -1,10 +1,10 @@
 package dev.handover.takeover.partition;
 
 import static dev.handover.replication.VotingNodes.LIMIT;
-import static dev.handover.replication.VotingNodes.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.VotingNodes;
@@ -39,7 +39,7 @@ class PartitionsOnVotersTest {
                 started.awaitInSync(LIMIT).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
             }
             Partitions b = instances.get(1);
-            await("each leads two", () -> load(b).equals(Map.of("a", 2, "b", 2, "c", 2)));
+            Await.until("each leads two", () -> load(b).equals(Map.of("a", 2, "b", 2, "c", 2)));
 
             nodes.crash("a");
             instances.remove(0).close();
@@ -48,7 +48,7 @@ class PartitionsOnVotersTest {
                 byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
                 assertThat(b.submit(key, bytes).get(20, TimeUnit.SECONDS)).isEqualTo(bytes);
             }
-            await("others lead them", () -> !load(b).containsKey("a"));
+            Await.until("others lead them", () -> !load(b).containsKey("a"));
         } finally {
             instances.forEach(Partitions::close);
         }
