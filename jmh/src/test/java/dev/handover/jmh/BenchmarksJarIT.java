@@ -1,25 +1,27 @@
 package dev.handover.jmh;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.handover.ProjectFiles;
 import dev.handover.Tier;
-import java.io.IOException;
+import dev.handover.harness.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The jar as a user starts it. */
 class BenchmarksJarIT {
+    static final String JAR =
+            ProjectFiles.ROOT.resolve("jmh/target/benchmarks.jar").toString();
+
     @Test
     void shouldListAndRunInAProcessOfItsOwn(@TempDir Path directory) throws Exception {
         assertThat(java(directory, "-l")).contains("CoreBenchmark.commandAlone", "SessionsBenchmark.command");
         assertThat(java(directory, "CoreBenchmark.commandAlone", "-f", "1", "-wi", "0", "-i", "1", "-r", "50ms"))
-                .containsPattern("CoreBenchmark.commandAlone +avgt +[0-9.]+ +ns/op");
+                .containsPattern("CoreBenchmark.commandAlone +avgt +[0-9.,]+ +ns/op");
     }
 
     @Test
@@ -72,8 +74,6 @@ class BenchmarksJarIT {
     @Test
     @Tag(Tier.LONG)
     void shouldMeasureTwoSites(@TempDir Path directory) throws Exception {
-        String probe = "unshare --net sh -c 'ip link add type veth && ip link add link veth0 type macvtap'";
-        assumeTrue(new ProcessBuilder("sh", "-c", probe).start().waitFor() == 0, "no network namespaces here");
         String options = "sites --rate 500 --seconds 1 --cost 2 --outage 1 --switches 2 --take-overs 1";
 
         assertThat(java(directory, options.split(" ", -1)))
@@ -81,28 +81,11 @@ class BenchmarksJarIT {
                 .contains("; 0 acknowledged commands lost", "; 0 lost more than was shown");
     }
 
-    private static String java(Path directory, String... arguments) throws IOException, InterruptedException {
-        ProcessBuilder command = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Djmh.ignoreLock=true",
-                "-jar",
-                Path.of("target", "benchmarks.jar").toAbsolutePath().toString());
-        command.command().addAll(List.of(arguments));
-        Path output = directory.resolve("output");
-        Process process = command.directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            assertThat(process.waitFor(120, TimeUnit.SECONDS))
-                    .as("ends in time")
-                    .isTrue();
-        } finally {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
-        }
-        String text = Files.readString(output);
-        assertThat(process.exitValue()).as(text).isZero();
-        return text;
+    private static String java(Path directory, String... arguments) {
+        return Program.of(Program.JAVA, "-Djmh.ignoreLock=true", "-jar", JAR)
+                .with(arguments)
+                .in(directory)
+                .limit(Duration.ofMinutes(2))
+                .succeed();
     }
 }

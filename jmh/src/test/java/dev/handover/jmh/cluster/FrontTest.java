@@ -2,6 +2,7 @@ package dev.handover.jmh.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -40,7 +41,10 @@ class FrontTest {
         try (FrontClient client = new FrontClient(layout)) {
             ClosedLoop loop = new ClosedLoop(client, 16, 64, 0);
             loop.start();
-            ClosedLoop.Result result = loop.measure(TimeUnit.MILLISECONDS.toNanos(200));
+            ClosedLoop.Result result = Await.value(
+                    "an interval with answers or errors",
+                    () -> loop.measure(TimeUnit.MILLISECONDS.toNanos(200)),
+                    measured -> measured.latencies().getTotalCount() + measured.errors() > 0);
 
             assertThat(loop.stop()).isTrue();
             assertThat(result.errors()).isZero();
@@ -60,20 +64,13 @@ class FrontTest {
         try (FrontClient client = new FrontClient(layout)) {
             ClosedLoop loop = new ClosedLoop(client, 4, 64, 0);
             loop.start();
-            awaitApplied(before);
+            Await.until("the first leader applies", () -> before.applied() > 0);
             second.set(true);
             first.set(false);
-            awaitApplied(after);
+            Await.until("the second leader applies", () -> after.applied() > 0);
 
             assertThat(loop.stop()).isTrue();
             assertThat(loop.errors()).as("commands that met the old leader").isPositive();
-        }
-    }
-
-    /** Until the time-out of the class. */
-    private static void awaitApplied(Ledger ledger) throws InterruptedException {
-        while (ledger.applied() == 0) {
-            Thread.sleep(1);
         }
     }
 
