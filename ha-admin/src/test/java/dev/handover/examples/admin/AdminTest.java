@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.ProjectFiles;
 import dev.handover.ReplicaId;
+import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
@@ -32,6 +34,7 @@ import java.util.stream.Stream;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -110,7 +113,7 @@ class AdminTest {
 
     @Test
     void shouldListEveryCommandInTheManual() throws Exception {
-        String manual = Files.readString(Path.of("../docs/monitoring.md"));
+        String manual = ProjectFiles.page("monitoring.md");
         String table = manual.substring(manual.indexOf("| command | effect |"), manual.indexOf("The tool dials"));
         assertThat(Commands.ALL)
                 .extracting(Command::name)
@@ -160,6 +163,7 @@ class AdminTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldRefuseToRecoverACopyBesideALongerOne(@TempDir Path copies) throws Exception {
         ReplicaId lost = new ReplicaId(NodeId.of("a"), new UUID(1, 1));
         log("payments", "c", 5);
@@ -259,6 +263,7 @@ class AdminTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldKeepForeignTextAsText() throws Exception {
         GroupId group = GroupId.of("foreign");
         ReplicaId lost = new ReplicaId(NodeId.of("a"), new UUID(1, 1));
@@ -286,6 +291,7 @@ class AdminTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldGiveOneDocumentForEveryCommandAlsoForFailures() throws Exception {
         String servers = zooKeeper.connectString();
         String none = directory.resolve("none").toString();
@@ -384,6 +390,7 @@ class AdminTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldForgetAGroupWhoseDataAreGone() throws Exception {
         GroupId group = GroupId.of("forgotten");
         NodeId a = NodeId.of("a");

@@ -3,7 +3,9 @@ package dev.handover.examples.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
+import dev.handover.Tier;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStatus;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,24 +80,18 @@ class ArchiveCommandsTest {
         }
     }
 
-    private static void awaitArchived(HaNode node, long index) throws InterruptedException {
-        long deadline = System.nanoTime() + LONG.toNanos();
-        while (node.archiveStatus(GROUP).map(ArchiveStatus::archivedIndex).orElse(0L) < index) {
-            assertThat(System.nanoTime() - deadline)
-                    .as("not archived: " + node.archiveStatus(GROUP))
-                    .isNegative();
-            Thread.sleep(10);
-        }
+    private static void awaitArchived(HaNode node, long index) {
+        Await.value(
+                "index " + index + " is archived",
+                () -> node.archiveStatus(GROUP),
+                status -> status.map(ArchiveStatus::archivedIndex).orElse(0L) >= index);
     }
 
-    private static void awaitRestorable(HaNode node) throws InterruptedException {
-        long begin = System.nanoTime();
-        while (node.archiveStatus(GROUP).orElseThrow().restorableSince() == null) {
-            assertThat(System.nanoTime() - begin)
-                    .as("not restorable: " + node.archiveStatus(GROUP))
-                    .isLessThan(LONG.toNanos());
-            Thread.sleep(10);
-        }
+    private static void awaitRestorable(HaNode node) {
+        Await.value(
+                "the archive is restorable",
+                () -> node.archiveStatus(GROUP).orElseThrow(),
+                status -> status.restorableSince() != null);
     }
 
     private static void delete(Path root) throws IOException {
@@ -116,6 +113,7 @@ class ArchiveCommandsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldServeAgainFromTheArchiveWhenAllNodesAreLost() throws Exception {
         Files.createDirectories(directory.resolve("backup"));
         assertThat(Ran.command("", "archive", "list", "--store", store()).code())
@@ -193,6 +191,7 @@ class ArchiveCommandsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldTakeTheLivingHistoryOfAGroupThatWasForgottenAndNameWrongKeys() throws Exception {
         Files.createDirectories(directory.resolve("backup"));
         String right = "2026-12:" + Base64.getEncoder().encodeToString(new byte[32]);
@@ -236,6 +235,7 @@ class ArchiveCommandsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldNotChooseBetweenTwoClustersInOnePlace() throws Exception {
         Files.createDirectories(directory.resolve("backup"));
         try (EmbeddedZooKeeper one = zooKeeper("one");
@@ -297,6 +297,7 @@ class ArchiveCommandsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldNameADamagedObjectAndRestoreASecondPlaceWithoutAQuestion() throws Exception {
         Files.createDirectories(directory.resolve("backup"));
         try (EmbeddedZooKeeper zooKeeper = zooKeeper("site-a");

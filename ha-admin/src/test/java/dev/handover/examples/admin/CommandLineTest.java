@@ -3,11 +3,12 @@ package dev.handover.examples.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.charset.StandardCharsets;
+import dev.handover.Tier;
+import dev.handover.harness.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +72,7 @@ class CommandLineTest {
         "ha-admin archive restore --lin, --lineage",
         "ha-admin drill --kind is, isolate"
     })
+    @Tag(Tier.SYSTEM)
     void shouldCompleteInTheShell(String typed, String completed, @TempDir Path directory) throws Exception {
         Path script = Files.writeString(
                 directory.resolve("completion"), Ran.command("", "completion").out());
@@ -78,12 +80,7 @@ class CommandLineTest {
                 + "); COMP_CWORD=$((${#COMP_WORDS[@]} - 1)); COMP_LINE='"
                 + typed + "'; COMP_POINT=${#COMP_LINE}; $(complete -p ha-admin | sed 's/.* -F \\([^ ]*\\) .*/\\1/')"
                 + " ha-admin; echo \"${COMPREPLY[*]}\"";
-        Process bash = new ProcessBuilder("bash", "--norc", "-c", words)
-                .redirectErrorStream(true)
-                .start();
-        String reply = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(bash.waitFor(30, TimeUnit.SECONDS)).isTrue();
-        assertThat(reply.strip()).isEqualTo(completed);
+        assertThat(Program.bash(words).succeed().strip()).isEqualTo(completed);
     }
 
     @Test

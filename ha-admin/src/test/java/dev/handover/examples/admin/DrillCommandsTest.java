@@ -3,6 +3,7 @@ package dev.handover.examples.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.GroupId;
+import dev.handover.Tier;
 import dev.handover.continuity.DrillOptions;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.replication.HaNode;
@@ -12,12 +13,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator does a drill, and an auditor checks the records of it. */
 @Timeout(180)
+@Tag(Tier.SYSTEM)
 class DrillCommandsTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 

@@ -3,6 +3,7 @@ package dev.handover.examples.admin;
 import static dev.handover.continuity.DrillReport.Outcome.UNFINISHED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.DrillReport;
@@ -10,6 +11,8 @@ import dev.handover.continuity.DrillReport.Outcome;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -59,10 +62,10 @@ class DrilledProcessesTest {
     }
 
     /** Does it as soon as the group is whole. */
-    private Ran drill(String kind) throws Exception {
+    private Ran drill(String kind) {
         office.awaitDraws();
         Ran[] ran = {null};
-        office.await("a drill of kind " + kind + " begins", () -> {
+        Await.until(office.withLogs("a drill of kind " + kind + " begins"), () -> {
             ran[0] = Ran.command("", "drill --group tickets --kind " + kind, store);
             return ran[0].code() != Admin.REFUSED;
         });
@@ -76,9 +79,9 @@ class DrilledProcessesTest {
                 .get(0);
     }
 
-    private void awaitAllowed() throws Exception {
-        office.await(
-                "others may begin",
+    private void awaitAllowed() {
+        Await.until(
+                office.withLogs("others may begin"),
                 () -> Ran.command("", "drills status", store).code() == Admin.OK);
         office.awaitDraws();
     }
@@ -90,8 +93,8 @@ class DrilledProcessesTest {
         String leader = leader();
         for (String kind : List.of("exit", "isolate")) {
             String remedy = "ha-admin drill --group tickets --kind " + kind + " " + String.join(" ", store) + "\n";
-            office.await(
-                    "a risk asks for it",
+            Await.until(
+                    office.withLogs("a risk asks for it"),
                     () -> Ran.command("", "risks", store).out().contains(remedy));
         }
 
@@ -102,7 +105,7 @@ class DrilledProcessesTest {
                 .contains("node: " + leader, "kind: exit", "outcome: passed", "lostEntries: 0")
                 .containsPattern("recoveryMillis: [1-9]");
         assertThat(leader()).isNotEqualTo(leader);
-        office.await("it is restarted", () -> office.starts(leader) == 2);
+        Await.until(office.withLogs("it is restarted"), () -> office.starts(leader) == 2);
         assertThat(office.exitCodes()).as("as after SIGKILL").containsExactly(137);
 
         Ran isolate = drill("isolate");
@@ -127,37 +130,25 @@ class DrilledProcessesTest {
         long number = last().number();
         String leader = leader();
 
-        Process operator = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        AdminMain.class.getName(),
-                        "drill",
-                        "--group=tickets",
-                        "--kind=isolate",
-                        "--zookeeper=" + zooKeeper.connectString())
-                .inheritIO()
-                .start();
-        office.await("it is isolated", () -> !leader().equals(leader));
-        operator.destroyForcibly().waitFor();
+        try (Child operator = Program.java(AdminMain.class)
+                .with("drill", "--group=tickets", "--kind=isolate", "--zookeeper=" + zooKeeper.connectString())
+                .start()) {
+            Await.until(() -> "it is isolated by " + operator, () -> !leader().equals(leader));
+            operator.kill();
+        }
 
-        office.await("the drill ends by itself", () -> last().number() > number && last().outcome() != UNFINISHED);
+        Await.until(
+                office.withLogs("the drill ends by itself"),
+                () -> last().number() > number && last().outcome() != UNFINISHED);
         assertThat(last().outcome()).as(last().toString()).isEqualTo(Outcome.PASSED);
         awaitAllowed();
 
         String next = leader();
-        CompletableFuture<Ran> ran = CompletableFuture.supplyAsync(() -> {
-            try {
-                return drill("isolate");
-            } catch (Exception e) {
-                throw new AssertionError(e);
-            }
-        });
-        office.await("it is isolated", () -> !leader().equals(next));
-        office.process(next).destroyForcibly().waitFor();
+        CompletableFuture<Ran> ran = CompletableFuture.supplyAsync(() -> drill("isolate"));
+        Await.until(office.withLogs("it is isolated"), () -> !leader().equals(next));
+        office.process(next).kill();
 
-        office.await("the node says so when it is back", () -> last().outcome() != UNFINISHED);
+        Await.until(office.withLogs("the node says so when it is back"), () -> last().outcome() != UNFINISHED);
         assertThat(last().outcome()).as(last().toString()).isEqualTo(Outcome.INTERRUPTED);
         awaitAllowed();
         assertThat(ran.get(100, TimeUnit.SECONDS).code()).isEqualTo(Admin.FAILED);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.NodeId;
 import dev.handover.Tier;
 import dev.handover.continuity.Risk;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;
 import java.nio.file.Files;
@@ -12,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,27 +42,15 @@ class HeapRiskTest {
 
     private void leak(String collector) throws Exception {
         Path own = Files.createTempDirectory(directory, "node");
-        Path output = directory.resolve("output");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-Xmx128m",
-                        collector,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Leaking.class.getName(),
-                        own.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
+        Child child = Program.of(Program.JAVA, "-XX:TieredStopAtLevel=1", "-Xmx128m", collector)
+                .with("-cp", System.getProperty("java.class.path"), Leaking.class.getName(), own.toString())
                 .start();
-        try {
-            assertThat(process.waitFor(90, TimeUnit.SECONDS)).isTrue();
-        } finally {
-            process.destroyForcibly();
+        try (child) {
+            child.awaitExit(Duration.ofSeconds(90));
         }
-        assertThat(Files.readString(output))
+        assertThat(child.output())
                 .as(collector)
-                .contains("steady: []", "released: []", "'jcmd " + process.pid() + " GC.class_histogram'")
+                .contains("steady: []", "released: []", "'jcmd " + child.pid() + " GC.class_histogram'")
                 .containsPattern(
                         "leaking: \\[warning: heap grows, node a: .* full in about ([34][0-9] hours|[2-5] days)") // the
                 // part for old objects has 85 to 128 MiB

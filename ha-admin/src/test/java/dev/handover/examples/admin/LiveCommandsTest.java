@@ -3,11 +3,12 @@ package dev.handover.examples.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.Tier;
 import dev.handover.ReplicaFaultedException;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.replication.Command;
 import dev.handover.replication.HaNode;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands against running nodes. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class LiveCommandsTest {
     private static final GroupId GROUP = GroupId.of("g");
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -206,15 +208,11 @@ class LiveCommandsTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldShowThatANodeWasRemoved() throws Exception {
         assertThat(admin("member", "remove", "--group", "g", "--node", "b").code())
                 .isEqualTo(Admin.OK);
-        long deadline = System.nanoTime() + LONG.toNanos();
-        while (!logOfB.status().configuration().isRemoved(NodeId.of("b"))) {
-            assertThat(System.nanoTime()).as("b learns of it").isLessThan(deadline);
-            Thread.sleep(20);
-        }
+        Await.until(
+                "b learns of its removal", () -> logOfB.status().configuration().isRemoved(NodeId.of("b")));
         Ran status = admin("status", "--group", "g");
         assertThat(status.out()).containsPattern("b/.*, removed from the group");
         assertThat(status.code()).isEqualTo(Admin.OK);

@@ -5,15 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.ProjectFiles;
+import dev.handover.Tier;
 import dev.handover.continuity.Profiles;
 import dev.handover.continuity.Trouble;
-import java.nio.charset.StandardCharsets;
+import dev.handover.harness.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,14 +33,15 @@ class PlanCommandTest {
     private List<String> words(String command) throws Exception {
         Path script =
                 Files.writeString(directory.resolve("words.sh"), "ha-admin() { printf '%s\\0' \"$@\"; }\n" + command);
-        Process bash = new ProcessBuilder("bash", script.toString()).start();
-        String printed = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(bash.waitFor()).isZero();
+        String printed = Program.of("bash", script.toString())
+                .errorsTo(directory.resolve("words.log"))
+                .succeed();
         List<String> words = List.of(printed.split("\0", -1));
         return words.subList(0, words.size() - 1);
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldDescribeTheClusterAndChangeOnlyWithIt() throws Exception {
         String voters = TestNodes.voters("a", "b", "c");
         String manual = ProjectFiles.page("recovery-plan.md").split("```(sh)?\n", -1)[1];
@@ -52,7 +55,7 @@ class PlanCommandTest {
             cluster.count(1);
 
             String plan = cluster.plan(options);
-            Files.writeString(Path.of("target/recovery-plan.md"), plan);
+            Files.writeString(ProjectFiles.ROOT.resolve("ha-admin/target/recovery-plan.md"), plan);
             assertThat(plan).matches("[ -~\n]*").doesNotContain(PlannedCluster.SECRET, "What this plan lacks");
             assertThat(section(plan, "What runs where"))
                     .contains(
@@ -81,9 +84,7 @@ class PlanCommandTest {
             profiles.part(
                     "actions",
                     () -> "tell " + Trouble.Kind.LEADER_LOST.id() + " the #ops pager\non new-kind shed load");
-            Await.until(PlannedCluster.LONG, () -> "they are published", () -> cluster.admin("plan")
-                    .out()
-                    .contains("pager"));
+            Await.until("they are published", () -> cluster.admin("plan").out().contains("pager"));
             assertThat(section(cluster.plan(), "Who is told"))
                     .contains(
                             "| leader lost | the \\#ops pager | `a` |",
@@ -92,9 +93,7 @@ class PlanCommandTest {
                     .doesNotContain("tells no one");
 
             cluster.stop("c");
-            Await.until(PlannedCluster.LONG, () -> "c is missing", () -> cluster.admin("plan")
-                    .out()
-                    .contains("did not run"));
+            Await.until("c is missing", () -> cluster.admin("plan").out().contains("did not run"));
             String reduced = cluster.plan(options);
             assertThat(section(reduced, "What runs where")).contains("| `orders` | `a`, `b` | `c` |", "/c |");
             assertThat(section(reduced, "What the loss of a node or host does"))
@@ -118,6 +117,7 @@ class PlanCommandTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldQuoteAnyWordForTheShell() throws Exception {
         Random random = new Random(5);
         int[] characters =

@@ -3,9 +3,9 @@ package dev.handover.examples.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import java.io.IOException;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,8 +35,7 @@ final class PlanReader implements AutoCloseable {
 
     private final PlannedCluster cluster;
     private final Path work;
-    private final Process shell;
-    private final Writer input;
+    private final Child shell;
     private int commands;
 
     PlanReader(PlannedCluster cluster, Path work) throws IOException {
@@ -44,13 +43,11 @@ final class PlanReader implements AutoCloseable {
         this.work = Files.createDirectories(work);
         writeJar();
         Files.writeString(work.resolve("archive-keys.txt"), PlannedCluster.KEY + "\n");
-        ProcessBuilder bash = new ProcessBuilder("bash").directory(work.toFile());
-        bash.environment().merge("PATH", System.getProperty("java.home") + "/bin", (path, java) -> java + ":" + path);
-        bash.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
-        shell = bash.redirectErrorStream(true)
-                .redirectOutput(work.resolve("shell.log").toFile())
+        shell = Program.of("bash")
+                .in(work)
+                .firstInPath(Path.of(Program.JAVA).getParent())
+                .env("JAVA_TOOL_OPTIONS", String.join(" ", Program.SHORT_LIVED))
                 .start();
-        input = shell.outputWriter(StandardCharsets.UTF_8);
     }
 
     /** The real jar is built after the tests. This one refers to the same classes. */
@@ -119,10 +116,9 @@ final class PlanReader implements AutoCloseable {
         String name = "command-" + ++commands;
         Path code = work.resolve(name + ".code");
         Path out = Files.createFile(work.resolve(name + ".out"));
-        input.write(
-                "mkfifo %1$s.in; {\n%2$s\n} 0<> %1$s.in >> %1$s.out 2>&1; echo $? > %1$s.new; mv %1$s.new %1$s.code\n"
+        shell.writeLine(
+                "mkfifo %1$s.in; {\n%2$s\n} 0<> %1$s.in >> %1$s.out 2>&1; echo $? > %1$s.new; mv %1$s.new %1$s.code"
                         .formatted(name, command));
-        input.flush();
         AtomicInteger answered = new AtomicInteger();
         Await.until(PlannedCluster.LONG, () -> command, () -> {
             List<MatchResult> questions =
@@ -141,8 +137,6 @@ final class PlanReader implements AutoCloseable {
 
     @Override
     public void close() {
-        List<ProcessHandle> started = shell.descendants().toList();
-        started.forEach(ProcessHandle::destroyForcibly);
-        shell.destroyForcibly().onExit().join();
+        shell.close();
     }
 }

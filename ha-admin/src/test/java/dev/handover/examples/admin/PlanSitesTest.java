@@ -75,8 +75,7 @@ class PlanSitesTest {
     }
 
     private static void awaitDone(PlannedCluster site, String command) throws Exception {
-        Await.until(
-                PlannedCluster.LONG, () -> command, () -> site.admin(command).code() == Admin.OK);
+        Await.until(command, () -> site.admin(command).code() == Admin.OK);
     }
 
     @Test
@@ -91,7 +90,8 @@ class PlanSitesTest {
                     .otherSite(sites[1]));
             nodes.stop("b");
 
-            List<Risk> risks = RiskyNodes.await(
+            List<Risk> risks = Await.value(
+                    "the other site is missed",
                     () -> {
                         nodes.pass(Duration.ofSeconds(30));
                         return nodes.risks("a", Risk.Kind.SITE_BEHIND);

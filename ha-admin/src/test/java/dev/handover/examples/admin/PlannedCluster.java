@@ -129,8 +129,7 @@ final class PlannedCluster implements AutoCloseable {
                     .max()
                     .orElseThrow();
             Await.until(
-                    LONG,
-                    () -> "it is archived",
+                    "it is archived",
                     () -> !archived
                             || nodes.values().stream()
                                     .flatMap(node -> node.archiveStatus(group).stream())
@@ -141,7 +140,7 @@ final class PlannedCluster implements AutoCloseable {
     /** Waits until something of each group is archived, also of the one without commands. */
     void awaitArchive() throws Exception {
         for (GroupId group : nodes.values().iterator().next().groups()) {
-            Await.until(LONG, () -> group + " is archived", () -> nodes.values().stream()
+            Await.until(group + " is archived", () -> nodes.values().stream()
                     .flatMap(node -> node.archiveStatus(group).stream())
                     .anyMatch(status -> status.archivedIndex() > 0));
         }
@@ -150,7 +149,7 @@ final class PlannedCluster implements AutoCloseable {
     /** Returns the plan, as soon as the running nodes have published everything. */
     String plan(String... options) throws Exception {
         nodes.values().forEach(node -> node.continuity().profiles().changed());
-        Await.until(LONG, () -> "the profiles are published", () -> nodes.values().stream()
+        Await.until("the profiles are published", () -> nodes.values().stream()
                 .allMatch(node -> node.continuity().profiles().all().stream()
                                 .filter(this::isComplete)
                                 .count()

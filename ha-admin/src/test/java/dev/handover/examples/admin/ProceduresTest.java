@@ -3,7 +3,9 @@ package dev.handover.examples.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
+import dev.handover.Tier;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.HaNode;
@@ -24,12 +26,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Procedures of the manual, carried out as they are written there. */
 @Timeout(180)
+@Tag(Tier.SYSTEM)
 class ProceduresTest {
     private static final GroupId GROUP = GroupId.of("g");
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -207,15 +211,9 @@ class ProceduresTest {
             }
         }
 
-        void awaitMore() throws InterruptedException {
+        void awaitMore() {
             int before = acknowledged.size();
-            long deadline = System.nanoTime() + LONG.toNanos();
-            while (acknowledged.size() < before + 20) {
-                assertThat(System.nanoTime() - deadline)
-                        .as("writes stand still")
-                        .isNegative();
-                Thread.sleep(5);
-            }
+            Await.until("further writes are acknowledged", () -> acknowledged.size() >= before + 20);
         }
 
         void stop() throws InterruptedException {

@@ -2,8 +2,10 @@ package dev.handover.examples.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Failure;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
@@ -12,12 +14,14 @@ import dev.handover.replication.ReplicatedLog;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An auditor asks what the application has survived. */
 @Timeout(180)
+@Tag(Tier.SYSTEM)
 class ProofsCommandTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 
@@ -46,13 +50,9 @@ class ProofsCommandTest {
                 ReplicatedLog log = join(a);
                 join(b);
                 log.transferTo(NodeId.of("b")).get(60, TimeUnit.SECONDS);
-                long deadline = System.nanoTime() + LONG.toNanos();
-                while (Continuity.of(a).export().isEmpty()) {
-                    assertThat(System.nanoTime() - deadline)
-                            .as("recorded in time")
-                            .isNegative();
-                    Thread.sleep(10);
-                }
+                Await.until(
+                        "the transfer is recorded",
+                        () -> !Continuity.of(a).export().isEmpty());
                 assertThat(Continuity.of(a).proofs().get(0).failure()).isEqualTo(Failure.HAND_OVER);
             }
 

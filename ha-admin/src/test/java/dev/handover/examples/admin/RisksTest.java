@@ -15,13 +15,13 @@ import static dev.handover.continuity.Risk.Kind.OTHER;
 import static dev.handover.continuity.Risk.Kind.STORE_FRAGILE;
 import static dev.handover.examples.admin.RiskyNodes.GROUP;
 import static dev.handover.examples.admin.RiskyNodes.LONG;
-import static dev.handover.examples.admin.RiskyNodes.await;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
+import dev.handover.ProjectFiles;
 import dev.handover.Tier;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
@@ -33,6 +33,7 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VersionedRecord;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
+import dev.handover.harness.Program;
 import dev.handover.netty.NettyTransport;
 import dev.handover.netty.TlsOptions;
 import dev.handover.replication.Command;
@@ -71,6 +72,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Each risk is provoked on nodes with a real ZooKeeper, and is gone when its remedy was applied. */
 @Timeout(180)
+@Tag(Tier.SYSTEM)
 class RisksTest {
     @TempDir
     static Path shared;
@@ -118,14 +120,6 @@ class RisksTest {
 
     private Ran admin(String command) {
         return Ran.command("", command, new String[] {"--zookeeper", zooKeeper.connectString(), "--cluster", cluster});
-    }
-
-    private int run(Map<String, String> environment, String... command) throws Exception {
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("output").toFile());
-        builder.environment().putAll(environment);
-        return builder.start().waitFor();
     }
 
     @Test
@@ -186,7 +180,10 @@ class RisksTest {
 
         a.log(GROUP).orElseThrow().submit(new byte[1]).get(60, SECONDS);
         long index = a.status(GROUP).orElseThrow().commitIndex();
-        await(() -> a.archiveStatus(GROUP).orElseThrow(), status -> status.archivedIndex() >= index);
+        Await.value(
+                "the command is archived",
+                () -> a.archiveStatus(GROUP).orElseThrow(),
+                status -> status.archivedIndex() >= index);
         try (ArchiveStore opened = ArchiveStores.open(place);
                 ConfigurationStore live = store()) {
             Rehearsal.of(opened, GROUP, () -> (StateMachine) Command::payload)
@@ -221,22 +218,23 @@ class RisksTest {
                 .as("one node survives nothing")
                 .isEmpty();
         nodes.start("b", () -> node("b"));
-        List<Risk> risks = await(() -> nodes.risks("b", NOT_SURVIVED), found -> found.size() == 3);
+        List<Risk> risks = Await.value(
+                "three failures were never survived", () -> nodes.risks("b", NOT_SURVIVED), found -> found.size() == 3);
         assertThat(risks.get(0).remedy()).contains("'kill -KILL' the process of node ");
         assertThat(risks.get(2).subject()).isEqualTo("planned hand-over");
 
-        Ran drill = await(() -> RiskyNodes.typed(risks.get(2).remedy()), ran -> ran.code() != Admin.REFUSED);
+        Ran drill = Await.value(
+                "the drill begins", () -> RiskyNodes.typed(risks.get(2).remedy()), ran -> ran.code() != Admin.REFUSED);
 
         assertThat(drill.code()).as(drill.toString()).isEqualTo(Admin.OK);
-        assertThat(await(() -> nodes.risks("a", NOT_SURVIVED), found -> found.size() == 2))
+        assertThat(Await.value(
+                        "one failure was survived", () -> nodes.risks("a", NOT_SURVIVED), found -> found.size() == 2))
                 .extracting(Risk::subject)
                 .containsExactly("leader process killed", "machine or network gone");
     }
 
-    private void certify(String days) throws Exception {
-        String script =
-                Path.of("../examples/kv-server/make-certificates").toAbsolutePath().toString();
-        assertThat(run(Map.of("DAYS", days), script, directory.toString(), "a")).isZero();
+    private void certify(String days) {
+        TestNodes.makeCertificates(directory, "a").env("DAYS", days).succeed();
     }
 
     @Test
@@ -252,7 +250,10 @@ class RisksTest {
         assertThat(risk.severity()).isEqualTo(Risk.Severity.WARNING);
         assertThat(risk.remedy())
                 .startsWith("replace " + directory.resolve("a.crt") + " and " + directory.resolve("a.key"));
-        await(() -> admin("risks").out(), out -> out.contains("warning: certificate or credential ends, node a"));
+        Await.value(
+                "ha-admin shows the certificate",
+                () -> admin("risks").out(),
+                out -> out.contains("warning: certificate or credential ends, node a"));
 
         certify("9000");
         nodes.awaitNone("a", EXPIRY);
@@ -297,7 +298,8 @@ class RisksTest {
     @Test
     void shouldPredictAFullDiskAcrossARestartUntilItIsEnlarged() throws Exception {
         Path disk = Files.createDirectories(directory.resolve("a"));
-        assumeTrue(run(Map.of(), "mount", "-t", "tmpfs", "-o", "size=24m", "none", disk.toString()) == 0, "needs root");
+        Program.of("mount", "-t", "tmpfs", "-o", "size=24m", "none", disk.toString())
+                .succeed();
         try {
             nodes.start("a", () -> nodes.byHand(node("a")));
             for (int hour = 0; hour < 36; hour++) {
@@ -307,19 +309,19 @@ class RisksTest {
             }
             Risk risk = nodes.await("a", DISK_FILLS, "it fills by 4 MiB a day");
             assertThat(risk.problem()).containsPattern("the disk is full in about [45] days");
-            await(() -> admin("risks").out(), out -> out.contains(risk.problem()));
+            Await.value("ha-admin shows the disk", () -> admin("risks").out(), out -> out.contains(risk.problem()));
 
             nodes.start("a", () -> nodes.byHand(node("a")));
             assertThat(nodes.await("a", DISK_FILLS, "4 MiB a day").since()).isEqualTo(risk.since());
 
             long more = Long.parseLong(
                     risk.remedy().replaceAll("free (\\d+) MiB or more on that disk, or enlarge it.*", "$1"));
-            assertThat(run(Map.of(), "mount", "-o", "remount,size=" + (24 + more) + "m", disk.toString()))
-                    .isZero();
+            Program.of("mount", "-o", "remount,size=" + (24 + more) + "m", disk.toString())
+                    .succeed();
             assertThat(nodes.risks("a", DISK_FILLS)).isEmpty();
         } finally {
             nodes.close();
-            assertThat(run(Map.of(), "umount", "-l", disk.toString())).isZero();
+            Program.of("umount", "-l", disk.toString()).succeed();
         }
     }
 
@@ -340,7 +342,8 @@ class RisksTest {
                                 .mapToObj(i -> log.submit(new byte[1]))
                                 .toArray(CompletableFuture[]::new))
                         .get(60, SECONDS);
-                await(
+                Await.value(
+                        "the learner has the commands",
                         slow::status,
                         status -> status.commitIndex() >= log.status().commitIndex());
                 applied.release(10);
@@ -388,7 +391,10 @@ class RisksTest {
 
         nodes.pass(Duration.ofDays(31));
         a.continuity().profiles().changed();
-        await(() -> a.records().names().get(60, SECONDS), names -> !names.contains("profile-b"));
+        Await.value(
+                "the old profile is deleted",
+                () -> a.records().names().get(60, SECONDS),
+                names -> !names.contains("profile-b"));
     }
 
     @Test
@@ -400,7 +406,9 @@ class RisksTest {
             return a.records().read("profile-a").get(60, SECONDS).orElse(new VersionedRecord(new byte[0], -1));
         };
         a.continuity().profiles().part("mark", () -> "mark");
-        int version = await(stored, record -> new String(record.content(), StandardCharsets.US_ASCII).contains("mark"))
+        int version = Await.value("the profile is written", stored, record -> new String(
+                                record.content(), StandardCharsets.US_ASCII)
+                        .contains("mark"))
                 .version();
 
         for (int i = 0; i < 10; i++) {
@@ -408,7 +416,8 @@ class RisksTest {
             assertThat(stored.call().version()).isEqualTo(version);
         }
         nodes.pass(Duration.ofHours(1));
-        assertThat(await(stored, record -> record.version() != version).version())
+        assertThat(Await.value("the profile is written again", stored, record -> record.version() != version)
+                        .version())
                 .isEqualTo(version + 1);
     }
 
@@ -454,7 +463,7 @@ class RisksTest {
     @Test
     void shouldRunTheCodeOfTheManual() throws Exception {
         HaNode a = nodes.start("a", () -> node("a"));
-        String page = Files.readString(Path.of("../docs/risks.md"));
+        String page = ProjectFiles.page("risks.md");
         List<String> lines = Pattern.compile("(?s)```java\n(.*?)```")
                 .matcher(page)
                 .results()

@@ -3,6 +3,7 @@ package dev.handover.examples.admin;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.continuity.DrillOptions;
@@ -16,9 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -87,21 +86,23 @@ final class RiskyNodes implements AutoCloseable {
     }
 
     /** Waits until the node reports exactly one risk of this kind, with these words, and returns it. */
-    Risk await(String node, Risk.Kind kind, String words) throws Exception {
-        return await(
+    Risk await(String node, Risk.Kind kind, String words) {
+        return Await.value(
+                        "one risk " + kind + " with '" + words + "'",
                         () -> risks(node, kind),
                         risks -> risks.size() == 1 && risks.get(0).toString().contains(words))
                 .get(0);
     }
 
-    void awaitNone(String node, Risk.Kind... kinds) throws Exception {
-        await(() -> risks(node, kinds), List::isEmpty);
+    void awaitNone(String node, Risk.Kind... kinds) {
+        Await.value("no risk of " + List.of(kinds), () -> risks(node, kinds), List::isEmpty);
     }
 
     /** Waits until all nodes have published what they are now, and no risk of these kinds follows from that. */
-    void awaitSafe(String node, Risk.Kind... kinds) throws Exception {
+    void awaitSafe(String node, Risk.Kind... kinds) {
         for (HaNode other : nodes.values()) {
-            await(
+            Await.value(
+                    "node " + node + " has the profile of " + other.id(),
                     () -> Stream.of(other, get(node))
                             .map(reader -> profile(reader, other.id()).map(it -> it.started() + " " + it.groups()))
                             .toList(),
@@ -114,19 +115,6 @@ final class RiskyNodes implements AutoCloseable {
         return reader.continuity().profiles().all().stream()
                 .filter(profile -> profile.node().equals(of))
                 .findFirst();
-    }
-
-    static <T> T await(Callable<T> value, Predicate<T> wanted) throws Exception {
-        long deadline = System.nanoTime() + LONG.toNanos();
-        T last = value.call();
-        while (!wanted.test(last)) {
-            assertThat(System.nanoTime() - deadline)
-                    .as("not as expected within %s: %s", LONG, last)
-                    .isNegative();
-            Thread.sleep(20);
-            last = value.call();
-        }
-        return last;
     }
 
     /** Runs the command of {@code ha-admin} with which a remedy ends, as it stands there. */

@@ -2,11 +2,11 @@ package dev.handover.examples.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
+import dev.handover.Tier;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.netty.NettyTransport;
@@ -21,7 +21,6 @@ import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Hello;
 import dev.handover.replication.transport.TransportListener;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -29,41 +28,20 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes with TLS answer who shows an operator's certificate, and nobody else. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class SecuredCommandsTest {
     private static final GroupId GROUP = GroupId.of("g");
     private static final Duration LONG = Duration.ofSeconds(60);
 
     @TempDir
     Path directory;
-
-    private static boolean hasOpenssl() throws InterruptedException {
-        try {
-            return new ProcessBuilder("openssl", "version").start().waitFor() == 0;
-        } catch (IOException e) {
-            return false;
-        }
-    }
-
-    /** As docs/security.md has it done. */
-    private void makeCertificates(String... names) throws Exception {
-        assumeTrue(hasOpenssl(), "openssl is not installed: apt-get install openssl");
-        String[] command = new String[names.length + 2];
-        command[0] = Path.of("../examples/kv-server/make-certificates").toAbsolutePath().toString();
-        command[1] = directory.toString();
-        System.arraycopy(names, 0, command, 2, names.length);
-        Path output = directory.resolve("output");
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        assertThat(process.waitFor()).as(Files.readString(output)).isZero();
-    }
 
     private TlsOptions tls(String name) throws IOException {
         return TlsOptions.pem(
@@ -90,7 +68,7 @@ class SecuredCommandsTest {
 
     @Test
     void shouldAnswerAnOperatorAndNoNodeAndNobodyWithoutACertificate() throws Exception {
-        makeCertificates("a", "b", "ha-admin");
+        TestNodes.makeCertificates(directory, "a", "b", "ha-admin").succeed();
         try (EmbeddedZooKeeper zooKeeper = TestNodes.startZooKeeper(directory.resolve("zookeeper"))) {
             NettyTransport transport =
                     NettyTransport.builder("127.0.0.1", 0).tls(tls("a")).build();
@@ -133,7 +111,7 @@ class SecuredCommandsTest {
     /** The configuration is asked for over the same connections as the nodes. */
     @Test
     void shouldAskVotersWithACertificate() throws Exception {
-        makeCertificates("a", "ha-admin");
+        TestNodes.makeCertificates(directory, "a", "ha-admin").succeed();
         String voters = TestNodes.voters("a");
         try (HaNode a = TestNodes.voter("a", voters, directory.resolve("data"))
                 .transport(NettyTransport.builder("127.0.0.1", TestNodes.port("a", voters))
@@ -152,7 +130,7 @@ class SecuredCommandsTest {
 
     @Test
     void shouldSayThatTheNodesHaveNoTls() throws Exception {
-        makeCertificates("ha-admin");
+        TestNodes.makeCertificates(directory, "ha-admin").succeed();
         try (EmbeddedZooKeeper zooKeeper = TestNodes.startZooKeeper(directory.resolve("zookeeper"));
                 HaNode a = TestNodes.node("a", zooKeeper.connectString(), directory.resolve("data"))
                         .start()) {
@@ -167,7 +145,7 @@ class SecuredCommandsTest {
 
     @Test
     void shouldSayWhichFileIsWrong() throws Exception {
-        makeCertificates("a");
+        TestNodes.makeCertificates(directory, "a").succeed();
         assertThatThrownBy(() -> tls("x")).hasMessageContaining("x.crt cannot be read");
     }
 

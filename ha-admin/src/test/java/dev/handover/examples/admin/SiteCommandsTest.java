@@ -46,9 +46,7 @@ class SiteCommandsTest {
             copy.awaitInSync(Duration.ofSeconds(60)).get(70, TimeUnit.SECONDS);
 
             Await.until(
-                    Duration.ofSeconds(60),
-                    () -> "the copy has an age",
-                    () -> admin(second, "site status").code() == Admin.OK);
+                    "the copy has an age", () -> admin(second, "site status").code() == Admin.OK);
             assertThat(admin(second, "status").out()).contains("copies the other site");
             assertThat(admin(second, "site switch").err()).contains("run the switch on the site that leads");
             assertThat(admin(second, "site take-over --dry-run").err()).contains("needs 5 s of silence");
@@ -87,10 +85,10 @@ class SiteCommandsTest {
                 late.awaitInSync(LONG).get();
             }
 
-            Await.until(LONG, () -> "the silence is a problem", () -> admin(second, "status --group g")
-                    .out()
-                    .contains("not all replicas copy"));
-            Await.until(LONG, () -> "g is taken over", () -> admin(second, "site take-over --confirm take-over")
+            Await.until(
+                    "the silence is a problem",
+                    () -> admin(second, "status --group g").out().contains("not all replicas copy"));
+            Await.until("g is taken over", () -> admin(second, "site take-over --confirm take-over")
                     .err()
                     .matches("(?s).*g: this site leads.*late: no running node.*Repeat the command.*"));
             assertThat(admin(second, "site take-over").err()).contains("late: no running node");

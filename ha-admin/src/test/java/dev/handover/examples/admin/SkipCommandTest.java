@@ -3,8 +3,10 @@ package dev.handover.examples.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.replication.Command;
 import dev.handover.replication.HaNode;
@@ -23,12 +25,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator brings a group back that stops at one command. */
 @Timeout(180)
+@Tag(Tier.SYSTEM)
 class SkipCommandTest {
     private static final GroupId GROUP = GroupId.of("g");
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -103,11 +107,8 @@ class SkipCommandTest {
                             .spare())
                     .isEqualTo(1);
             logs.get("a").submit(bytes("zwei"));
-            long deadline = System.nanoTime() + LONG.toNanos();
-            while (!Stream.of("a", "b").allMatch(name -> logs.get(name).status().role() == Role.FAULTED)) {
-                assertThat(System.nanoTime()).as("both stop in time").isLessThan(deadline);
-                Thread.sleep(20);
-            }
+            Await.until("both stop", () -> Stream.of("a", "b")
+                    .allMatch(name -> logs.get(name).status().role() == Role.FAULTED));
             Matcher index = Pattern.compile("--index (\\d+)")
                     .matcher(String.valueOf(logs.get("a").status().fault()));
             assertThat(index.find()).isTrue();
@@ -129,11 +130,8 @@ class SkipCommandTest {
 
         assertThatThrownBy(() -> logs.get("b").submit(bytes("zwei")).get(40, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class);
-        long deadline = System.nanoTime() + LONG.toNanos();
-        while (!logs.values().stream().allMatch(log -> log.status().role() == Role.FAULTED)) {
-            assertThat(System.nanoTime()).as("both stop in time").isLessThan(deadline);
-            Thread.sleep(20);
-        }
+        Await.until("both stop", () -> logs.values().stream()
+                .allMatch(log -> log.status().role() == Role.FAULTED));
         Matcher index = Pattern.compile("ha-admin log skip --group g --index (\\d+)")
                 .matcher(String.valueOf(logs.get("a").status().fault()));
         assertThat(index.find()).isTrue();

@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.Tier;
 import dev.handover.ReplicaId;
+import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.StoreDescription;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
+import dev.handover.harness.Child;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What is said of groups whose nodes have died, or know more than ZooKeeper. */
 @Timeout(180)
+@Tag(Tier.SYSTEM)
 class StatusCommandTest {
     private static final GroupId GROUP = GroupId.of("g");
 
@@ -45,7 +47,7 @@ class StatusCommandTest {
         zooKeeper.close();
     }
 
-    private NodeProcess node(String name, String... groups) throws Exception {
+    private Child node(String name, String... groups) {
         return NodeProcess.start(name, directory.resolve(name), zooKeeper.connectString(), groups);
     }
 
@@ -60,7 +62,7 @@ class StatusCommandTest {
 
     @Test
     void shouldSayThatTheLeaderIsDead() throws Exception {
-        try (NodeProcess a = node("a", "g")) {
+        try (Child a = node("a", "g")) {
             assertThat(status("--group", "g").code()).isEqualTo(Admin.OK);
             a.kill();
             Ran dead = status("--group", "g", "--json");
@@ -76,10 +78,9 @@ class StatusCommandTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldFindNoProblemWhenAnotherNodeHasTakenOver() throws Exception {
-        try (NodeProcess a = node("a", "g");
-                NodeProcess b = node("b", "g")) {
+        try (Child a = node("a", "g");
+                Child b = node("b", "g")) {
             a.kill();
             Ran status = status("--group", "g", "--json");
             assertThat(status.out()).contains("\"leader\":\"b/", "\"problems\":[]", "\"missing\":[\"a\"]");
@@ -90,13 +91,12 @@ class StatusCommandTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldSayThatZooKeeperIsBehindItsNodes() throws Exception {
-        try (NodeProcess a = node("a", "g");
+        try (Child a = node("a", "g");
                 ConfigurationStore store = ZooKeeperConfigurationStore.connect(zooKeeper.connectString())) {
             VersionedConfiguration first = read(store);
             assertThat(a).isNotNull();
-            try (NodeProcess b = node("b", "g")) { // epochs go on
+            try (Child b = node("b", "g")) { // epochs go on
                 assertThat(b).isNotNull();
                 VersionedConfiguration newest = read(store);
                 assertThat(newest.configuration().epoch())

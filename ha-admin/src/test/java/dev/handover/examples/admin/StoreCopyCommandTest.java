@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
+import dev.handover.Tier;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
@@ -16,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,12 +68,12 @@ class StoreCopyCommandTest {
     }
 
     private static void assertRefused(ReplicatedLog log, String message) throws Exception {
-        Await.until(
-                LONG, () -> "it refuses: " + log.status(), () -> log.status().fault() != null);
+        Await.until(() -> "it refuses: " + log.status(), () -> log.status().fault() != null);
         assertThat(log.status().fault()).contains(message, "Its data is unchanged");
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldMoveAStoppedClusterToVotersAndBackWithItsData() throws Exception {
         try (EmbeddedZooKeeper zooKeeper = TestNodes.startZooKeeper(directory.resolve("zookeeper"))) {
             String voters = TestNodes.voters("a", "b", "c");

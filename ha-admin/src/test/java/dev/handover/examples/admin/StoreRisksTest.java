@@ -2,9 +2,9 @@ package dev.handover.examples.admin;
 
 import static dev.handover.continuity.Risk.Kind.STORE_FRAGILE;
 import static dev.handover.continuity.Risk.Kind.STORE_SHARES_HOSTS;
-import static dev.handover.examples.admin.RiskyNodes.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.continuity.Risk;
 import dev.handover.coordination.ConfigurationStore;
@@ -45,8 +45,9 @@ class StoreRisksTest {
                 .zone(zone));
     }
 
-    private void awaitAllVoters(int count) throws Exception {
-        await(
+    private void awaitAllVoters(int count) {
+        Await.value(
+                count + " voters answer",
                 () -> nodes.get("a").voterStatus().orElseThrow(),
                 status -> status.voters().size() == count && status.missing().isEmpty());
     }

@@ -1,21 +1,21 @@
 package dev.handover.examples.admin;
 
+import dev.handover.FreePort;
 import dev.handover.NodeId;
+import dev.handover.ProjectFiles;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
+import dev.handover.harness.Program;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.storage.StorageOptions;
 import dev.handover.replication.voters.VoterStore;
 import dev.handover.replication.voters.Voters;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
+import java.util.stream.Collectors;
 
 /** What the commands are tested on: nodes on the loopback interface, with a real ZooKeeper or with voters. */
 final class TestNodes {
@@ -39,18 +39,16 @@ final class TestNodes {
     }
 
     /** Returns a list of voters with free ports. */
-    static String voters(String... names) throws IOException {
-        List<ServerSocket> taken = new ArrayList<>();
-        List<String> voters = new ArrayList<>();
-        for (String name : names) {
-            ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            taken.add(socket);
-            voters.add(name + "=127.0.0.1:" + socket.getLocalPort());
-        }
-        for (ServerSocket socket : taken) {
-            socket.close();
-        }
-        return String.join(",", voters);
+    static String voters(String... names) {
+        return Arrays.stream(names)
+                .map(name -> name + "=127.0.0.1:" + FreePort.next())
+                .collect(Collectors.joining(","));
+    }
+
+    /** Returns the script of docs/security.md that makes an authority and certificates for these names. */
+    static Program makeCertificates(Path directory, String... names) {
+        Path script = ProjectFiles.ROOT.resolve("examples/kv-server/make-certificates");
+        return Program.of(script.toString(), directory.toString()).with(names);
     }
 
     /** Returns the port of a voter. */

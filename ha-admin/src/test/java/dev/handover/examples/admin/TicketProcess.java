@@ -2,6 +2,7 @@ package dev.handover.examples.admin;
 
 import dev.handover.GroupId;
 import dev.handover.continuity.DrillOptions;
+import dev.handover.harness.Child;
 import dev.handover.replication.Command;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
@@ -31,14 +32,14 @@ final class TicketProcess {
 
     /** Arguments: node, directory, ZooKeeper. Ends when its parent has. */
     public static void main(String[] arguments) throws Exception {
+        Child.endWithParent();
         HaNode node = TestNodes.node(arguments[0], arguments[2], Path.of(arguments[1]))
                 .drills(DrillOptions.DEFAULTS.withSettle(Duration.ZERO).withSupervised(true))
                 .start();
         ReplicatedLog tickets = node.join(GROUP, new Counter());
         tickets.awaitInSync(Duration.ofMinutes(1)).get();
         System.out.println("in sync");
-        ProcessHandle parent = ProcessHandle.current().parent().orElseThrow();
-        while (parent.isAlive()) {
+        while (true) {
             try {
                 byte[] ticket = tickets.submit(new byte[0]).get(30, TimeUnit.SECONDS);
                 System.out.println("drew " + new String(ticket, StandardCharsets.US_ASCII));
@@ -47,6 +48,5 @@ final class TicketProcess {
             }
             Thread.sleep(5); // a light load
         }
-        Runtime.getRuntime().halt(0);
     }
 }

@@ -136,8 +136,7 @@ class VoterCommandsTest {
         }
         long last = log.status().commitIndex();
         Await.until(
-                LONG,
-                () -> "everything is archived",
+                "everything is archived",
                 () -> nodes.get("a")
                                 .archiveStatus(GROUP)
                                 .map(ArchiveStatus::archivedIndex)
