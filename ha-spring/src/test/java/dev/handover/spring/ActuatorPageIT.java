@@ -3,7 +3,6 @@ package dev.handover.spring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserContext;
@@ -24,7 +23,6 @@ import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Principal;
 import java.util.ArrayList;
@@ -127,7 +125,6 @@ class ActuatorPageIT {
 
     @Test
     void shouldBeToldOfChangesAndHaveButtonsForWhoIsKnown() throws Exception {
-        assumeTrue(Files.isExecutable(CHROMIUM), "chromium is not installed: apt-get install chromium");
         try (Memory memory = new Memory(directory);
                 ConfigurableApplicationContext application = application(memory);
                 Playwright playwright = Playwright.create(new Playwright.CreateOptions()

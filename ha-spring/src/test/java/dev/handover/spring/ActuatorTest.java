@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.guard.EndpointGroup;
@@ -16,10 +17,7 @@ import dev.handover.replication.transport.Transport;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import dev.handover.takeover.partition.Partitions;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -29,8 +27,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -221,33 +222,30 @@ class ActuatorTest {
 
     @Test
     void shouldTellAnOpenPageOfChangesAndLetItGoAtAStop() throws Exception {
-        BufferedReader page;
+        CompletableFuture<Void> end;
         long begin;
         try (ConfigurableApplicationContext context = run("management.endpoint.handover.access=unrestricted")) {
             ReplicatedLog log = context.getBean(ReplicatedLog.class);
             Memory.inSync(log);
             memory.join("b", "orders", new Words());
             Await.until("it could be transferred", () -> shows(context, "\"name\":\"transfer\""));
-            HttpResponse<InputStream> stream = HTTP.send(
+            HttpResponse<Stream<String>> stream = HTTP.send(
                     request(context, "handover/events")
                             .header("Accept", "text/event-stream")
                             .GET()
                             .build(),
-                    HttpResponse.BodyHandlers.ofInputStream());
+                    HttpResponse.BodyHandlers.ofLines());
             assertThat(stream.headers().firstValue("Content-Type").orElse("")).startsWith("text/event-stream");
-            page = new BufferedReader(new InputStreamReader(stream.body(), UTF_8));
-            assertThat(page.readLine()).startsWith("data:{\"").endsWith("\"actions\":[]}"); // nobody is known here
+            List<String> page = new CopyOnWriteArrayList<>();
+            end = CompletableFuture.runAsync(() -> stream.body().forEach(page::add));
+            Await.until("the first event", () -> !page.isEmpty());
+            assertThat(page.get(0)).startsWith("data:{\"").endsWith("\"actions\":[]}"); // nobody is known here
             log.handOver().get(30, SECONDS);
-            String line = page.readLine();
-            while (line != null && !line.contains("a handed over to b")) {
-                line = page.readLine();
-            }
-            assertThat(line).as("the transfer is told").isNotNull();
+            Await.until("the event of the transfer", () -> page.stream()
+                    .anyMatch(line -> line.contains("a handed over to b")));
             begin = System.nanoTime();
         }
-        while (page.readLine() != null) {
-            // what was sent before the end
-        }
+        Await.get(end);
         assertThat(Duration.ofNanos(System.nanoTime() - begin))
                 .as("a stop waits for no page: 30 s, if the web server did")
                 .isLessThan(Duration.ofSeconds(20));

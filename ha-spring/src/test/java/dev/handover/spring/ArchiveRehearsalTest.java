@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.Configuration;
+import dev.handover.FreePort;
 import dev.handover.GroupId;
 import dev.handover.Tier;
 import dev.handover.archive.ArchiveStatus;
@@ -15,14 +17,11 @@ import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.leadership.Leadership;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,6 +38,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** The application of another test, started with one property more. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag(Tier.SYSTEM)
 class ArchiveRehearsalTest {
     private static final GroupId WORDS = GroupId.of("words");
 
@@ -64,12 +64,7 @@ class ArchiveRehearsalTest {
                 words.submit("one".getBytes(UTF_8)).get(30, SECONDS);
                 long last = words.status().commitIndex();
                 HaNode node = a.getBean(HaNode.class);
-                while (node.archiveStatus(WORDS)
-                                .map(ArchiveStatus::archivedIndex)
-                                .orElse(0L)
-                        < last) {
-                    Thread.sleep(10);
-                }
+                awaitArchived(node, last);
                 Configuration before = configuration(zooKeeper);
                 ConfigurableApplicationContext b = start(zooKeeper, "b", archive, "--handover.archive.rehearse=true");
                 assertThat(exitCodes).containsExactly(1, 0);
@@ -87,13 +82,9 @@ class ArchiveRehearsalTest {
 
     @Test
     @Timeout(120)
-    @Tag(Tier.SYSTEM)
     void shouldAskTheVotersWhatWouldBeLost(CapturedOutput output) throws Exception {
         Path archive = Files.createDirectory(directory.resolve("archive"));
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePort.next();
         String voters = "--handover.voters=a=127.0.0.1:" + port;
         try (ConfigurableApplicationContext a =
                 start("a", archive, started -> {}, voters, "--handover.archive.interval=100ms")) {
@@ -101,18 +92,22 @@ class ArchiveRehearsalTest {
             words.submit("one".getBytes(UTF_8)).get(30, SECONDS);
             long last = words.status().commitIndex();
             HaNode node = a.getBean(HaNode.class);
-            Await.until(
-                    "archived",
-                    () -> node.archiveStatus(WORDS)
-                                    .map(ArchiveStatus::archivedIndex)
-                                    .orElse(0L)
-                            >= last);
+            awaitArchived(node, last);
             start("b", archive, started -> {}, voters, "--handover.archive.rehearse=true");
             assertThat(exitCodes).containsExactly(0);
             assertThat(output)
                     .containsPattern(
                             "Rehearsal: group words was restored .*; nothing would have been lost \\(RPO 0\\)");
         }
+    }
+
+    private static void awaitArchived(HaNode node, long index) {
+        Await.until(
+                "archived",
+                () -> node.archiveStatus(WORDS)
+                                .map(ArchiveStatus::archivedIndex)
+                                .orElse(0L)
+                        >= index);
     }
 
     /** An application with elections and groups rehearses beside the instances that do its work. */
@@ -130,9 +125,10 @@ class ArchiveRehearsalTest {
             List<String> candidates = new ArrayList<>();
             ApplicationListener<ApplicationStartedEvent> jobs = started -> {
                 LeaderElection election = started.getApplicationContext().getBean(LeaderElection.class);
-                while (!(election.current() instanceof Leadership.Following following && following.leader() != null)) {
-                    LockSupport.parkNanos(1_000_000);
-                }
+                Await.until(
+                        "the leader is known",
+                        () -> election.current() instanceof Leadership.Following following
+                                && following.leader() != null);
                 election.candidates().forEach(one -> candidates.add(one.name()));
             };
             start(

@@ -3,6 +3,7 @@ package dev.handover.spring;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.replication.InMemoryConfigurationStore;
 import java.time.Clock;
@@ -117,7 +118,8 @@ class CatchUpJobTest {
         assertThat(runs).containsExactly("a 2026-06-02 1", "b 2026-06-02 2");
 
         end.countDown(); // a process that was only paused: what it says of the run is out of date
-        leader.join();
+        leader.join(Await.LIMIT.toMillis());
+        assertThat(leader.isAlive()).isFalse();
         at("02T02:10");
         assertThat(runs).hasSize(2);
     }

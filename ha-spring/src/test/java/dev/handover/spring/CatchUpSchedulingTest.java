@@ -2,6 +2,7 @@ package dev.handover.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.leadership.Leadership;
 import java.nio.file.Path;
 import java.util.List;

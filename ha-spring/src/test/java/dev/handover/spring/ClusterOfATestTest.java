@@ -4,12 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.ReplicatedLog;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -25,6 +28,7 @@ import org.springframework.context.annotation.Configuration;
         properties = {"spring.datasource.url=jdbc:h2:mem:cluster", "handover.cluster=from-the-application"})
 @HandoverTest
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class ClusterOfATestTest {
     @Autowired
     HandoverCluster cluster;

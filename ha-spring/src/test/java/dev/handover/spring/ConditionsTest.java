@@ -2,8 +2,10 @@ package dev.handover.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.election.LeaderElection;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
@@ -26,6 +28,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +46,7 @@ import org.springframework.context.support.GenericApplicationContext;
 
 /** Every condition of the starter is seen to hold and not to hold, as Spring Boot's own report of them says. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class ConditionsTest {
     @TempDir
     Path directory;

@@ -1,8 +1,8 @@
 package dev.handover.spring;
 
-import static dev.handover.spring.Downstream.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.FreePort;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -95,7 +95,7 @@ class DependenciesPageTest {
             awaitWell();
 
             lose("ratings", ratingService::stop, 200);
-            await("the diagram is that of the page", () -> {
+            Await.until("the diagram is that of the page", () -> {
                 failing(); // keeps the breaker open
                 return get("/dependencies.mmd").body().equals(diagram());
             });
@@ -106,12 +106,12 @@ class DependenciesPageTest {
             assertThat(get("/ready?group=orders").body()).contains("critical guard 'payments' is down");
             assertThat(get("/status.json").body()).contains("guard payments", "stops without it: checkout");
             paymentService.start();
-            await("ready again without any call", () -> get("/ready").statusCode() == 200);
+            Await.until("ready again without any call", () -> get("/ready").statusCode() == 200);
             awaitWell();
 
             lose("billing", database::stop, 503);
             database.start();
-            await("ready again without any call", () -> get("/ready").statusCode() == 200);
+            Await.until("ready again without any call", () -> get("/ready").statusCode() == 200);
             awaitWell();
 
             Set<String> withoutLog = stops("orders");
@@ -148,26 +148,26 @@ class DependenciesPageTest {
     private void lose(String name, Runnable stop, int ready) {
         Set<String> predicted = stops(name);
         stop.run();
-        await(name + " is down", () -> {
+        Await.until(name + " is down", () -> {
             assertThat(failing()).containsAll(predicted);
             return entry(name).get("state").asString().equals("down");
         });
-        await("only " + predicted + " fail", () -> failing().equals(predicted));
-        await("/ready answers " + ready, () -> get("/ready").statusCode() == ready);
-        await(
+        Await.until("only " + predicted + " fail", () -> failing().equals(predicted));
+        Await.until("/ready answers " + ready, () -> get("/ready").statusCode() == ready);
+        Await.until(
                 "the instance lives and leads",
                 () -> get("/live").statusCode() + get("/leader").statusCode() == 400);
     }
 
     private void awaitWell() {
-        await("everything works", () -> failing().isEmpty());
+        Await.until("everything works", () -> failing().isEmpty());
         for (String name : List.of("payments", "ratings", "billing", "orders", "voters")) {
-            await(
+            Await.until(
                     name + " is up",
                     () -> failing().isEmpty()
                             && entry(name).get("state").asString().equals("up"));
         }
-        await("the instance is ready", () -> get("/ready").statusCode() == 200);
+        Await.until("the instance is ready", () -> get("/ready").statusCode() == 200);
     }
 
     private Set<String> failing() {

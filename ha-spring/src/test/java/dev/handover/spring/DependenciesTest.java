@@ -1,11 +1,12 @@
 package dev.handover.spring;
 
-import static dev.handover.spring.Downstream.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.handover.Await;
+import dev.handover.Tier;
 import dev.handover.continuity.Dependencies;
 import dev.handover.continuity.Dependency;
 import dev.handover.continuity.Dependency.Kind;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -92,13 +94,14 @@ class DependenciesTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldDeriveWhatStopsAndLeaveTheServiceOnlyForWhatIsCritical(@TempDir Path directory) throws Exception {
         try (Downstream service = new Downstream();
                 DatabaseServer database = new DatabaseServer(directory.resolve("database"));
                 ConfigurableApplicationContext context = start(directory.resolve("node"), database)) {
             Shop shop = context.getBean(Shop.class);
             Dependencies dependencies = context.getBean(Dependencies.class);
-            await("ready", () -> readiness() == 200);
+            Await.until("ready", () -> readiness() == 200);
             assertThat(dependencies.list())
                     .filteredOn(one -> one.kind() != Kind.COORDINATION_STORE)
                     .extracting(Dependency::kind, Dependency::name, Dependency::critical, Dependency::stops)
@@ -111,25 +114,25 @@ class DependenciesTest {
             shop.bill(1);
 
             service.stop();
-            await("ratings are down", () -> {
+            Await.until("ratings are down", () -> {
                 assertThatThrownBy(() -> shop.stars(service));
                 return get("handover/dependencies.json").body().contains("\"critical\":false,\"state\":\"down\"");
             });
             assertThat(dependencies.outage()).isEmpty();
             assertThat(readiness()).isEqualTo(200);
 
-            await("out of service", () -> catchThrowable(() -> shop.pay(service)) != null && readiness() == 503);
+            Await.until("out of service", () -> catchThrowable(() -> shop.pay(service)) != null && readiness() == 503);
             service.start();
-            await("back in service without a call or a probe", () -> readiness() == 200);
-            await("it pays again", () -> catchThrowable(() -> shop.pay(service)) == null);
-            await("it stays in service", () -> dependencies.outage().isEmpty() && readiness() == 200);
+            Await.until("back in service without a call or a probe", () -> readiness() == 200);
+            Await.until("it pays again", () -> catchThrowable(() -> shop.pay(service)) == null);
+            Await.until("it stays in service", () -> dependencies.outage().isEmpty() && readiness() == 200);
 
             database.stop();
-            await("out of service without a call", () -> readiness() == 503);
+            Await.until("out of service without a call", () -> readiness() == 503);
             assertThat(get("health/liveness").statusCode()).isEqualTo(200);
             assertThatThrownBy(() -> shop.bill(1));
             database.start();
-            await("back in service", () -> readiness() == 200);
+            Await.until("back in service", () -> readiness() == 200);
             shop.bill(1);
         }
     }
@@ -144,10 +147,10 @@ class DependenciesTest {
             assertThat(availability.getReadinessState()).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
 
             payments.circuitBreaker().orElseThrow().transitionToForcedOpenState();
-            await("out of service", () -> availability.getReadinessState() == ReadinessState.REFUSING_TRAFFIC);
+            Await.until("out of service", () -> availability.getReadinessState() == ReadinessState.REFUSING_TRAFFIC);
 
             payments.circuitBreaker().orElseThrow().transitionToClosedState();
-            await("in service", () -> availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC);
+            Await.until("in service", () -> availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC);
         });
     }
 

@@ -11,9 +11,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 /** An HTTP service that a test stops and starts again, and its client. */
 public final class Downstream implements AutoCloseable {
@@ -50,15 +47,6 @@ public final class Downstream implements AutoCloseable {
 
     void stop() {
         server.stop(0);
-    }
-
-    /** Waits for a condition that makes requests, and therefore is not checked often. */
-    static void await(String what, BooleanSupplier condition) {
-        Await.until(what, () -> {
-            boolean holds = condition.getAsBoolean();
-            LockSupport.parkNanos(holds ? 0 : TimeUnit.MILLISECONDS.toNanos(100));
-            return holds;
-        });
     }
 
     @Override

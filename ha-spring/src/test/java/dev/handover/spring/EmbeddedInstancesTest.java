@@ -4,16 +4,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
+import dev.handover.FreePort;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.replication.ReplicatedLog;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,13 +28,14 @@ import org.springframework.context.annotation.Configuration;
 
 /** Several instances, and several contexts of tests, with an embedded ZooKeeper and the same configuration file. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class EmbeddedInstancesTest {
     @TempDir
     Path directory;
 
     @Test
     void shouldGiveEachContextOfATestDataAndPortsOfItsOwn() throws Exception {
-        configure("handover.zookeeper.port=" + freePort(), "handover.transport.port=" + freePort());
+        configure("handover.zookeeper.port=" + FreePort.next(), "handover.transport.port=" + FreePort.next());
         Path data;
         try (ConfigurableApplicationContext first = start(true);
                 ConfigurableApplicationContext second = start(true)) {
@@ -120,12 +123,6 @@ class EmbeddedInstancesTest {
                     }
                 })
                 .run(all.toArray(String[]::new));
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private static ReplicatedLog log(ConfigurableApplicationContext context) {

@@ -3,9 +3,11 @@ package dev.handover.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaClosedException;
+import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.election.LeaderElection;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
@@ -19,6 +21,7 @@ import dev.handover.replication.transport.Transport;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Value;
@@ -88,6 +91,7 @@ class HandoverAutoConfigurationTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldUseTheEmbeddedZooKeeperOfTheApplication() throws Exception {
         try (EmbeddedZooKeeper own = EmbeddedZooKeeper.builder()
                 .dataDirectory(directory.resolve("own"))
@@ -103,6 +107,7 @@ class HandoverAutoConfigurationTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldGiveAnElectionAndNoNodeWhereOnlyThatIsAskedFor() {
         plain.withPropertyValues(
                         "handover.zookeeper.embedded=true",

@@ -3,6 +3,7 @@ package dev.handover.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.FencedException;
 import dev.handover.NotLeaderException;
 import dev.handover.fencing.FencingGuard;

@@ -3,6 +3,7 @@ package dev.handover.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.election.LeaderElection;
 import dev.handover.replication.ReplicatedLog;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -83,6 +85,7 @@ class LeadershipEventTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldPublishOfAnElectionWhoseZnodesAreClosedToOthers() {
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.handover.Await;
 import dev.handover.fencing.FencingGuard;
 import dev.handover.fencing.InMemoryFence;
 import dev.handover.guard.Guard;

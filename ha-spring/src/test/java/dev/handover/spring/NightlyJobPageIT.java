@@ -3,16 +3,16 @@ package dev.handover.spring;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
+import dev.handover.harness.Child;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.admin.VoterClient;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import org.h2.jdbcx.JdbcDataSource;
 import org.h2.tools.Server;
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +35,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 public class NightlyJobPageIT {
     private static final int CUSTOMERS = 10;
     private static final int KILLED_AT = 5;
+    private static final Duration START = Duration.ofSeconds(120);
     private static final ZoneId ZONE = ZoneId.of("Europe/Berlin");
     private static final String SURROUNDINGS =
             """
@@ -76,7 +76,7 @@ public class NightlyJobPageIT {
     @TempDir
     Path directory;
 
-    private final List<Process> processes = new ArrayList<>();
+    private final List<Child> processes = new ArrayList<>();
 
     /** Called by the database for each bill, in this process: holds the first leader in the middle of its work. */
     public static int bill() throws InterruptedException {
@@ -90,8 +90,7 @@ public class NightlyJobPageIT {
     @AfterEach
     void end() {
         KILLED.countDown();
-        processes.forEach(Process::destroyForcibly);
-        processes.forEach(process -> process.onExit().orTimeout(30, SECONDS).join());
+        processes.forEach(Child::close);
     }
 
     @Test
@@ -124,20 +123,20 @@ public class NightlyJobPageIT {
             String cron = "0 0 " + due.getHour() + " * * *";
             recordTheRunBefore(voter.records(), cron, due.minusDays(1).toInstant());
 
-            Process first = start("a", voters, source.getURL(), cron);
-            await("the first instance is in the middle", () -> BILLS.get() == KILLED_AT);
-            start("b", voters, source.getURL(), cron);
-            await("the second instance runs", () -> says("b", "the application runs"));
+            Child first = start("a", voters, source.getURL(), cron);
+            Await.until(START, () -> "the first instance is in the middle: " + first, () -> BILLS.get() == KILLED_AT);
+            Child second = start("b", voters, source.getURL(), cron);
+            second.awaitLine("the application runs");
             try (ConfigurationStore store = VoterClient.connect(
                     NettyTransport.listen("127.0.0.1", 0), "default", voters, Duration.ofSeconds(30))) {
-                await("the second instance can lead", () -> inSync(store) == 2);
+                Await.until(() -> "the second instance can lead: " + second, () -> inSync(store) == 2);
             }
-            first.destroyForcibly().waitFor(); // SIGKILL
+            first.kill();
             assertThat(bills(jdbc)).isEqualTo(KILLED_AT - 1);
             KILLED.countDown();
 
-            await("every customer has a bill", () -> bills(jdbc) == CUSTOMERS);
-            await("the run is recorded as finished", () -> says("b", "attempt 2"));
+            Await.until(() -> "every customer has a bill: " + second, () -> bills(jdbc) == CUSTOMERS);
+            second.awaitLine("attempt 2"); // the run is recorded as finished
             assertThat(jdbc.queryForList("SELECT DISTINCT night FROM bill", String.class))
                     .containsExactly(due.toLocalDate().toString());
             assertThat(BILLS).as("bills, with the one that was rolled back").hasValue(CUSTOMERS + 1);
@@ -170,52 +169,18 @@ public class NightlyJobPageIT {
         assertThat(stored).isInstanceOf(RecordOutcome.Applied.class);
     }
 
-    private Process start(String name, String voters, String database, String cron) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx200m",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        directory.resolve("classes")
-                                + System.getProperty("path.separator")
-                                + System.getProperty("java.class.path"),
-                        "page.Application",
+    private Child start(String name, String voters, String database, String cron) {
+        Child process = PageSource.application(directory)
+                .with(
                         "--spring.main.web-application-type=none",
                         "--spring.datasource.url=" + database,
                         "--handover.voters=" + voters,
                         "--handover.node-id=" + name,
                         "--handover.data-directory=" + directory.resolve(name),
                         "--billing.cron=" + cron)
-                .redirectErrorStream(true)
-                .redirectOutput(log(name).toFile());
-        Process process = builder.start();
+                .limit(START)
+                .start();
         processes.add(process);
         return process;
-    }
-
-    private Path log(String name) {
-        return directory.resolve(name + ".log");
-    }
-
-    private boolean says(String name, String text) {
-        try {
-            return Files.readString(log(name)).contains(text);
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
-    }
-
-    private void await(String what, BooleanSupplier condition) throws Exception {
-        long deadline = System.nanoTime() + Duration.ofSeconds(120).toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0 || processes.stream().noneMatch(Process::isAlive)) {
-                StringBuilder logs = new StringBuilder();
-                for (String name : List.of("a", "b")) {
-                    logs.append(Files.exists(log(name)) ? Files.readString(log(name)) : "");
-                }
-                throw new AssertionError("not so: " + what + "\n" + logs);
-            }
-            Thread.sleep(50);
-        }
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.event.HaEvent;
 import dev.handover.ops.OpsModel;

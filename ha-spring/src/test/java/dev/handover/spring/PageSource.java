@@ -2,6 +2,9 @@ package dev.handover.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.ProjectFiles;
+import dev.handover.harness.Program;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,19 +20,29 @@ final class PageSource {
     /** Returns the text of the first block that begins with these words. */
     static String block(String language, String begin) throws IOException {
         Matcher block = Pattern.compile("```" + language + "\n(" + Pattern.quote(begin) + ".*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("../docs/spring.md")));
+                .matcher(ProjectFiles.page("spring.md"));
         assertThat(block.find()).as("the example '%s' on the page", begin).isTrue();
         return block.group(1);
     }
 
     /** Returns the rest of each line that begins with these words. */
     static List<String> lines(String begin) throws IOException {
-        List<String> found = Files.readAllLines(Path.of("../docs/spring.md")).stream()
+        List<String> found = ProjectFiles.page("spring.md")
+                .lines()
                 .filter(line -> line.startsWith(begin))
                 .map(line -> line.substring(begin.length()))
                 .toList();
         assertThat(found).as("lines '%s' on the page", begin).isNotEmpty();
         return found;
+    }
+
+    /** Returns a JVM that runs the class {@code page.Application}, which {@link #compile} has compiled there. */
+    static Program application(Path directory) {
+        return Program.java("-Xmx200m", "-cp", classPath(directory), "page.Application");
+    }
+
+    private static String classPath(Path directory) {
+        return directory.resolve("classes") + File.pathSeparator + System.getProperty("java.class.path");
     }
 
     /** Compiles a source into the directory {@code classes}, and returns that. */
@@ -44,7 +57,7 @@ final class PageSource {
                         "-parameters",
                         "-proc:none",
                         "-cp",
-                        classes + System.getProperty("path.separator") + System.getProperty("java.class.path"),
+                        classPath(directory),
                         "-d",
                         classes.toString(),
                         written.toString());

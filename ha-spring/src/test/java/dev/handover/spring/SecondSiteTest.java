@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
+import dev.handover.FreePort;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.netty.NettyTransport;
@@ -15,10 +16,7 @@ import dev.handover.replication.HaNode;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.admin.AdminClient;
 import dev.handover.replication.protocol.Message.AdminVerb;
-import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -38,8 +36,8 @@ class SecondSiteTest {
     private static final NodeId B = NodeId.of("b");
     private static final Duration LONG = Duration.ofSeconds(60);
 
-    private final int first;
-    private final int second;
+    private final int first = FreePort.next();
+    private final int second = FreePort.next();
 
     @TempDir
     Path directory;
@@ -49,14 +47,6 @@ class SecondSiteTest {
         @Override
         public byte[] apply(Command command) {
             return command.payload();
-        }
-    }
-
-    SecondSiteTest() throws IOException {
-        try (ServerSocket one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            first = one.getLocalPort();
-            second = other.getLocalPort();
         }
     }
 
@@ -91,14 +81,13 @@ class SecondSiteTest {
             try (OpsModel model = OpsModel.of(node)) {
                 HaNode leading = firstSite();
                 try (leading) {
-                    Await.until(LONG, () -> "in sync", () -> isInSync(model));
-                    Await.until(LONG, () -> "no warning", () -> model.snapshot().groups().stream()
+                    Await.until("in sync", () -> isInSync(model));
+                    Await.until("no warning", () -> model.snapshot().groups().stream()
                             .anyMatch(group -> group.level() == OpsLevel.OK));
                 }
 
                 Await.until(
-                        LONG,
-                        () -> "the silence is noticed",
+                        "the silence is noticed",
                         () -> node.siteStatus(GROUP).orElseThrow().otherLeader() == null);
                 assertThat(isInSync(model)).isFalse();
                 assertThatThrownBy(() -> node.log(GROUP)
@@ -134,7 +123,7 @@ class SecondSiteTest {
 
                 admin.ask(B, GROUP, AdminVerb.SITE, "follow", LONG);
 
-                Await.until(LONG, () -> "broken", () -> availability.getLastChangeEvent(LivenessState.class) != null);
+                Await.until("broken", () -> availability.getLastChangeEvent(LivenessState.class) != null);
                 assertThat(availability.getLivenessState()).isEqualTo(LivenessState.BROKEN);
             }
         });

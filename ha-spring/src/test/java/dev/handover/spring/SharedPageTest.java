@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Tier;
 import dev.handover.fencing.JdbcFence;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.shared.SharedState;
@@ -18,6 +19,7 @@ import java.util.concurrent.BlockingQueue;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +31,7 @@ import org.springframework.test.util.ReflectionTestUtils;
 
 /** The examples of docs/spring.md for shared state, locks and outboxes, in one application with a test's cluster. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class SharedPageTest {
     private static final String SURROUNDINGS =
             """

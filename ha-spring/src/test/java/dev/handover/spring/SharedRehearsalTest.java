@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.ReplicaClosedException;
 import dev.handover.archive.ArchiveStatus;

@@ -8,8 +8,10 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
@@ -27,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -283,8 +286,18 @@ class SharedStateBeanTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"handover.voters=self", "handover.zookeeper.embedded=true", "no.setting=of-handover"})
+    @ValueSource(strings = {"handover.voters=self", "no.setting=of-handover"})
     void shouldNeedAtMostOnePropertyInATest(String property) {
+        assertSharesWith(property);
+    }
+
+    @Test
+    @Tag(Tier.SYSTEM)
+    void shouldNeedOnlyTheEmbeddedZooKeeperInATest() {
+        assertSharesWith("handover.zookeeper.embedded=true");
+    }
+
+    private void assertSharesWith(String property) {
         runner(property).run(context -> {
             SharedMap<String, Price> prices = context.getBean(Prices.class).all;
             assertThat(prices.putIfAbsent("tea", new Price(320, "EUR"))).isNull();
@@ -293,6 +306,7 @@ class SharedStateBeanTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldSayWhatAnApplicationWithOnlyAnElectionNeeds() {
         ConfigurableApplicationContext[] failed = new ConfigurableApplicationContext[1];
         runner("handover.zookeeper.embedded=true", "handover.election.path=/jobs/billing")

@@ -2,8 +2,10 @@ package dev.handover.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Tier;
 import dev.handover.shared.SharedState;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -15,6 +17,7 @@ import org.springframework.test.annotation.DirtiesContext;
 @HandoverTest
 @DirtiesContext
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class SharedStateOfAClusterTest {
     @Autowired
     HandoverCluster cluster;

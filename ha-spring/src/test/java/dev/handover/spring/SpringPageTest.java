@@ -2,10 +2,9 @@ package dev.handover.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.ProjectFiles;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -15,7 +14,7 @@ import org.springframework.boot.json.JsonParserFactory;
 class SpringPageTest {
     @Test
     void shouldDescribeEveryPropertyAndListItOnThePage() throws IOException {
-        String page = Files.readString(Path.of("../docs/spring.md"));
+        String page = ProjectFiles.page("spring.md");
         for (Map<?, ?> property : properties()) {
             String name = (String) property.get("name");
             if (name.startsWith("handover.")) {

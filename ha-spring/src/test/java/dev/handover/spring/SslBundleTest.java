@@ -4,12 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.FreePort;
+import dev.handover.Tier;
 import dev.handover.election.LeaderElection;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.transport.Transport;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -69,6 +71,7 @@ class SslBundleTest {
 
     @Test
     @Timeout(120)
+    @Tag(Tier.SYSTEM)
     void shouldReplicateOverTlsAndFollowUpdatesOfTheBundle(CapturedOutput output) throws Exception {
         try (EmbeddedZooKeeper zooKeeper = EmbeddedZooKeeper.builder()
                 .dataDirectory(directory.resolve("zookeeper"))
@@ -103,10 +106,7 @@ class SslBundleTest {
     @Test
     @Timeout(120)
     void shouldWatchCandidatesOverTls() throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
+        int port = FreePort.next();
         List<String> election = bundle("a");
         election.add("handover.election.path=/jobs/secured");
         election.add("handover.election.fast-take-over=127.0.0.1:" + port);

@@ -4,21 +4,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
+import dev.handover.FreePort;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import dev.handover.replication.ReplicatedLog;
-import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,7 @@ import org.springframework.test.context.TestContextManager;
 /** The examples of docs/spring.md for voters and for tests. Only addresses and directories are replaced. */
 @Timeout(300)
 class StartPageIT {
+    private static final Duration START = Duration.ofSeconds(120);
     private static final String SURROUNDINGS =
             """
             package page;
@@ -68,9 +70,7 @@ class StartPageIT {
     Path directory;
 
     private final Map<String, ConfigurableApplicationContext> instances = new TreeMap<>();
-    private final List<Process> processes = new ArrayList<>();
-    /** Those of the processes that are instances of the application. */
-    private final List<Process> applications = new ArrayList<>();
+    private final List<Child> processes = new ArrayList<>();
 
     private ClassLoader before;
     private URLClassLoader loader;
@@ -98,8 +98,7 @@ class StartPageIT {
 
     @AfterEach
     void end() throws Exception {
-        processes.forEach(Process::destroyForcibly);
-        processes.forEach(process -> process.onExit().orTimeout(30, SECONDS).join());
+        processes.forEach(Child::close);
         instances.values().forEach(ConfigurableApplicationContext::close);
         Thread.currentThread().setContextClassLoader(before);
         loader.close();
@@ -121,14 +120,8 @@ class StartPageIT {
     }
 
     /** Runs a line of the page in a shell, and returns what it prints. */
-    private String shell(String line) throws Exception {
-        Process shell = new ProcessBuilder("bash", "-c", line)
-                .redirectError(directory.resolve("shell.log").toFile())
-                .start();
-        processes.add(shell);
-        String printed = new String(shell.getInputStream().readAllBytes(), UTF_8);
-        assertThat(shell.waitFor()).as("%s: %s", line, printed).isZero();
-        return printed;
+    private String shell(String line) {
+        return Program.bash(line).errorsTo(directory.resolve("shell.log")).succeed();
     }
 
     @Test
@@ -142,7 +135,7 @@ class StartPageIT {
 
     @Test
     void shouldGoOnWithTwoOfThreeInstances() throws Exception {
-        int[] ports = {freePort(), freePort(), freePort()};
+        int[] ports = {FreePort.next(), FreePort.next(), FreePort.next()};
         for (int i = 1; i <= 3; i++) {
             String properties = PageSource.block("properties", "handover.voters=orders-1")
                     .replace("node-id=orders-1", "node-id=orders-" + i)
@@ -173,66 +166,37 @@ class StartPageIT {
     @Test
     void shouldRunSeveralInstancesOnOneHost() throws Exception {
         List<String> commands = PageSource.lines("    java -jar orders.jar ");
-        String voter = String.valueOf(freePort());
-        int one = freePort();
-        int two = freePort();
-        run("one", commands.get(0).replace("7101", voter) + " --server.port=" + one);
-        await("one has begun the group", () -> answers(one, "health/leader"));
-        run("two", commands.get(1).replace("7101", voter).replace("8081", String.valueOf(two)));
-        await("one leads, and two is in sync", () -> answers(one, "health/leader") && answers(two, "health/in-sync"));
+        String voter = String.valueOf(FreePort.next());
+        int one = FreePort.next();
+        int two = FreePort.next();
+        Child first = run(commands.get(0).replace("7101", voter) + " --server.port=" + one);
+        Await.until(START, () -> "one has begun the group: " + first, () -> answers(one, "health/leader"));
+        Child second = run(commands.get(1).replace("7101", voter).replace("8081", String.valueOf(two)));
+        Await.until(
+                START,
+                () -> "one leads, and two is in sync: " + first + "\n" + second,
+                () -> answers(one, "health/leader") && answers(two, "health/in-sync"));
         String transfer = PageSource.lines("$ curl -H ").get(0);
         assertThat(shell("curl -s -H " + transfer.replace(":8080", ":" + one)))
                 .startsWith("{\"done\":\"two leads epoch ");
         assertThat(directory.resolve("handover-data/two")).isDirectory();
     }
 
-    private void await(String what, BooleanSupplier condition) throws Exception {
-        long deadline = System.nanoTime() + SECONDS.toNanos(120);
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0 || !applications.stream().allMatch(Process::isAlive)) {
-                Path second = directory.resolve("two.log");
-                throw new AssertionError("not so: " + what + "\n" + Files.readString(directory.resolve("one.log"))
-                        + (Files.exists(second) ? Files.readString(second) : ""));
-            }
-            Thread.sleep(100);
-        }
-    }
-
-    private void run(String name, String arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx200m",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                directory.resolve("classes")
-                        + System.getProperty("path.separator")
-                        + System.getProperty("java.class.path"),
-                "page.Application",
-                "--management.endpoints.web.exposure.include=health,handover",
-                "--management.endpoint.handover.access=unrestricted"));
-        command.addAll(List.of(arguments.strip().split(" +")));
-        Process application = new ProcessBuilder(command)
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve(name + ".log").toFile())
+    private Child run(String arguments) {
+        Child application = PageSource.application(directory)
+                .with(
+                        "--management.endpoints.web.exposure.include=health,handover",
+                        "--management.endpoint.handover.access=unrestricted")
+                .with(arguments.strip().split(" +"))
+                .in(directory)
                 .start();
         processes.add(application);
-        applications.add(application);
+        return application;
     }
 
-    private boolean answers(int port, String path) {
-        try {
-            return shell("curl -s -o /dev/null -w '%{http_code}' 127.0.0.1:" + port + "/actuator/" + path + " || true")
-                    .equals("200");
-        } catch (Exception e) {
-            throw new AssertionError(e);
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
+    private static boolean answers(int port, String path) throws Exception {
+        return Await.get(Downstream.ask(port, "/actuator/" + path)
+                .handle((response, failure) -> failure == null && response.statusCode() == 200));
     }
 
     @Test

@@ -4,16 +4,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
+import dev.handover.FreePort;
+import dev.handover.Tier;
 import dev.handover.election.LeaderElection;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import dev.handover.leadership.Leadership;
 import dev.handover.replication.ReplicatedLog;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import org.apache.zookeeper.server.ZooKeeperServerMain;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -65,14 +70,12 @@ class ZooKeeperBundleTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldServeNodeAndElectionOnceTheBundleFits(CapturedOutput output) throws Exception {
-        int port;
-        try (ServerSocket unused = new ServerSocket(0)) {
-            port = unused.getLocalPort();
-        }
-        Process zooKeeper = zooKeeper(port);
+        int port = FreePort.next();
+        Child zooKeeper = zooKeeper(port);
         Path[] files = new Path[1];
-        try {
+        try (zooKeeper) {
             application(
                             "127.0.0.1:" + port,
                             NAMED,
@@ -96,15 +99,12 @@ class ZooKeeperBundleTest {
                         LeaderElection election = context.getBean(LeaderElection.class);
                         Await.until("leads", () -> election.current() instanceof Leadership.Leading);
                     });
-        } finally {
-            zooKeeper.destroyForcibly();
-            assertThat(zooKeeper.waitFor(20, SECONDS)).isTrue();
         }
         assertThat(files[0]).doesNotExist();
     }
 
     /** ZooKeeper itself, which is spoken to over TLS only, and asks for a certificate. */
-    private Process zooKeeper(int port) throws Exception {
+    private Child zooKeeper(int port) throws Exception {
         Path tls = Path.of(getClass().getResource("/tls/zookeeper.crt").toURI()).getParent();
         Path own = Files.writeString(
                 directory.resolve("zookeeper.pem"),
@@ -123,16 +123,7 @@ class ZooKeeperBundleTest {
                 admin.enableServer=false
                 """
                         .formatted(directory.resolve("zookeeper"), port, own, clients));
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                        ZooKeeperServerMain.class.getName(),
-                        settings.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("zookeeper.log").toFile())
-                .start();
+        return Program.java(ZooKeeperServerMain.class).with(settings.toString()).start();
     }
 
     @ParameterizedTest

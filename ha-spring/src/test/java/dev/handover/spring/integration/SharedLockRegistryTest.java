@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.HandoverException;
 import dev.handover.replication.StateMachine;
 import dev.handover.shared.SharedState;
@@ -65,10 +66,9 @@ class SharedLockRegistryTest {
         cluster.close();
     }
 
-    private void awaitWaiting(int callers) throws InterruptedException {
-        while (shared("node-1").status().locks().stream().noneMatch(lock -> lock.waiting() == callers)) {
-            Thread.sleep(5);
-        }
+    private void awaitWaiting(int callers) {
+        Await.until(callers + " callers wait", () -> shared("node-1").status().locks().stream()
+                .anyMatch(lock -> lock.waiting() == callers));
     }
 
     @Test
