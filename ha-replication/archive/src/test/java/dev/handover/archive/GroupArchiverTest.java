@@ -206,7 +206,7 @@ class GroupArchiverTest {
         GroupArchiver watcher = archiver(watching); // before anything is archived
         assertThat(watcher.status().restorableSince()).isNull();
         GroupArchiver uploader = archiver(uploading);
-        Await.until(Duration.ofSeconds(30), () -> "known: " + watcher.status(), () -> {
+        Await.until(() -> "known: " + watcher.status(), () -> {
             watching.commit(1);
             uploading.commit(1);
             uploader.step();

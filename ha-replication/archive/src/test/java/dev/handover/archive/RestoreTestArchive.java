@@ -1,5 +1,6 @@
 package dev.handover.archive;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.archive.ArchiveHistory.Stored;
@@ -70,9 +71,7 @@ final class RestoreTestArchive implements ArchiveStore {
     /** Objects are told apart by the millisecond in which they were made. */
     static void awaitNextMillisecond() {
         long now = System.currentTimeMillis();
-        while (System.currentTimeMillis() <= now) {
-            Thread.onSpinWait();
-        }
+        Await.until("the next millisecond", () -> System.currentTimeMillis() > now);
     }
 
     /** Of which a new epoch begins with every tenth entry. */

@@ -3,8 +3,9 @@ package dev.handover.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.handover.Tier;
+import dev.handover.harness.Program;
 import dev.handover.testkit.ArchiveStoreCheck;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,9 +43,10 @@ class FileArchiveStoreTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldLeaveNothingOnAFullDisk() throws Exception {
         String mount = directory.toString();
-        assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=1m", "none", mount), "needs root");
+        Program.of("mount", "-t", "tmpfs", "-o", "size=1m", "none", mount).succeed();
         try {
             ArchiveStore store = ArchiveStores.open("file://" + directory);
             assertThatThrownBy(() -> store.putIfAbsent("a/large", bytes(2 << 20)))
@@ -54,15 +57,17 @@ class FileArchiveStoreTest {
             }
             assertThat(store.putIfAbsent("a/small", bytes(100_000))).isTrue();
         } finally {
-            run("umount", mount);
+            Program.of("umount", mount).succeed();
         }
     }
 
     /** As a mounted bucket, or with a part of the archive on another volume. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldNameTheRemedyWhereFilesCannotBeRenamed(@TempDir Path root) throws Exception {
         Path group = Files.createDirectory(root.resolve("orders"));
-        assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=1m", "none", group.toString()), "needs root");
+        Program.of("mount", "-t", "tmpfs", "-o", "size=1m", "none", group.toString())
+                .succeed();
         try (FileArchiveStore store = FileArchiveStore.open(root)) {
             assertThatThrownBy(() -> store.putIfAbsent("orders/a", bytes(9)))
                     .isInstanceOf(IOException.class)
@@ -71,25 +76,23 @@ class FileArchiveStoreTest {
             assertThat(group).isEmptyDirectory();
             assertThat(root.resolve(".incoming")).isEmptyDirectory();
         } finally {
-            run("umount", group.toString());
+            Program.of("umount", group.toString()).succeed();
         }
     }
 
     /** Also root cannot write there. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldBeBlockedByAReadOnlyVolume(@TempDir Path root) throws Exception {
-        assumeTrue(run("mount", "-t", "tmpfs", "-o", "ro,size=1m", "none", root.toString()), "needs root");
+        Program.of("mount", "-t", "tmpfs", "-o", "ro,size=1m", "none", root.toString())
+                .succeed();
         try (FileArchiveStore store = FileArchiveStore.open(root)) {
             assertThatThrownBy(() -> store.putIfAbsent("a", bytes(9)))
                     .isInstanceOf(BlockedException.class)
                     .hasMessageContaining("for reading and writing");
         } finally {
-            run("umount", root.toString());
+            Program.of("umount", root.toString()).succeed();
         }
-    }
-
-    private static boolean run(String... command) throws IOException, InterruptedException {
-        return new ProcessBuilder(command).redirectErrorStream(true).start().waitFor() == 0;
     }
 
     /** As a node does it, whose volume is away for some time, also at its start. */
@@ -121,6 +124,7 @@ class FileArchiveStoreTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldBeginAnewInAnotherDirectoryWhenAnOperatorWantsIt() throws Exception {
         Path data = Files.createDirectory(directory.resolve("data"));
         Path mounted = Files.createDirectory(directory.resolve("mounted"));
@@ -129,7 +133,7 @@ class FileArchiveStoreTest {
         Files.move(mounted, directory.resolve("away"));
         Files.createDirectory(mounted);
         String empty = problem(store);
-        assertThat(run("sh", "-c", empty.substring(empty.indexOf("run: ") + 5))).isTrue();
+        Program.of("sh", "-c", empty.substring(empty.indexOf("run: ") + 5)).succeed();
         assertThat(store.putIfAbsent("a/c", bytes(1))).isTrue();
 
         Files.delete(mounted.resolve(".handover-archive"));

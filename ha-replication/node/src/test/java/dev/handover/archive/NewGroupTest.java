@@ -5,13 +5,13 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.InMemoryConfigurationStore;
 import dev.handover.replication.InMemoryNetwork;
 import dev.handover.replication.ReplicatedLog;
-import dev.handover.replication.TestNodes;
 import dev.handover.replication.recovery.GroupRemoval;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -111,7 +111,7 @@ class NewGroupTest {
         };
         try (HaNode a = node("a")) {
             ReplicatedLog log = join(a);
-            TestNodes.await(LONG, () -> "the reason is known", () -> reason(log)
+            Await.until("the reason is known", () -> reason(log)
                     .contains("does not begin before the archive has said that it has no history of it, either:"
                             + " the volume is away"));
             assertThat(zooKeeper.configuration(GROUP)).isEmpty();

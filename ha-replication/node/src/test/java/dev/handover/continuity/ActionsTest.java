@@ -238,8 +238,7 @@ class ActionsTest {
         begun.await();
         a.close();
         interrupted.await();
-        Await.until(
-                Duration.ofSeconds(30), () -> "it is recorded", () -> outcomes().equals(List.of(Outcome.STOPPED)));
+        Await.until("it is recorded", () -> outcomes().equals(List.of(Outcome.STOPPED)));
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.handover.continuity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.continuity.DrillReport.Outcome;
@@ -276,12 +277,8 @@ class DrillsTest {
                         "drill begun", "drill ended", "drills stopped", "drills allowed", "drill acknowledged");
     }
 
-    private static void awaitObstacle(Drills drills, String obstacle) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (!get(drills.status()).obstacles().toString().contains(obstacle)) {
-            assertThat(System.nanoTime() - deadline).as(obstacle).isNegative();
-            Thread.sleep(5);
-        }
+    private static void awaitObstacle(Drills drills, String obstacle) {
+        Await.value(obstacle, () -> get(drills.status()).obstacles().toString(), all -> all.contains(obstacle));
     }
 
     /** The node is closed while its drill runs; a later one finds that. */
@@ -292,12 +289,10 @@ class DrillsTest {
         Drills first = drills(host);
         CompletableFuture<DrillReport> cut = first.run(DrillKind.HAND_OVER, GROUP, "x");
         awaitObstacle(first, "is under way on node a");
-        while (host.moves.get() == 0) {
-            Thread.sleep(5);
-        }
+        Await.until("the transfer begins", () -> host.moves.get() > 0);
         first.close();
         assertThatThrownBy(() -> get(cut)).hasMessageContaining("was closed");
-        host.fail(Failure.HAND_OVER).join();
+        Await.get(host.fail(Failure.HAND_OVER));
         assertThat(store.book().chain()).hasSize(2);
         assertThat(handOver().state()).isEqualTo(Proof.State.UNPROVEN);
 
@@ -306,9 +301,7 @@ class DrillsTest {
                 .hasMessageContaining("is under way on node a");
         assertThat(DrillLog.reports(store.book()).get(0).outcome()).isEqualTo(Outcome.UNFINISHED);
         drills(new Host(A)); // it is started again
-        while (store.state().running() != null) {
-            Thread.sleep(5);
-        }
+        Await.until("no drill is running", () -> store.state().running() == null);
 
         assertThat(store.book().chain().get(2).fields())
                 .containsEntry("event", "drill ended")
@@ -327,9 +320,7 @@ class DrillsTest {
         host.move = new CompletableFuture<>();
         Drills drills = drills(host);
         CompletableFuture<DrillReport> drill = drills.run(DrillKind.HAND_OVER, GROUP, "x");
-        while (host.moves.get() == 0) {
-            Thread.sleep(5);
-        }
+        Await.until("the transfer begins", () -> host.moves.get() > 0);
         host.reads = CompletableFuture.failedFuture(new IllegalStateException("no leader"));
 
         DrillReport report = get(drill);

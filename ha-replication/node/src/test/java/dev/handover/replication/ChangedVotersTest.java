@@ -40,7 +40,7 @@ class ChangedVotersTest extends VotersFixture {
 
     private void awaitVoters(String... names) throws Exception {
         List<NodeId> expected = Stream.of(names).map(NodeId::of).toList();
-        Await.until(LIMIT, () -> expected + " vote, as all say", () -> nodes.values().stream()
+        Await.until(() -> expected + " vote, as all say", () -> nodes.values().stream()
                 .map(node -> node.voterStatus().orElseThrow())
                 .allMatch(status ->
                         status.voters().equals(expected) && status.missing().isEmpty()));

@@ -56,7 +56,7 @@ class CommandTimeTest {
         Await.until("node " + node.node().id() + " rests", () -> {
             CompletableFuture<Boolean> ticked = new CompletableFuture<>();
             runtime.loop().run(() -> ticked.complete(replica.isTicked()));
-            return !ticked.join();
+            return !Await.get(ticked);
         });
     }
 

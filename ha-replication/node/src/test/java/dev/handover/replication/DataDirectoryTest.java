@@ -2,17 +2,22 @@ package dev.handover.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Tier;
+import dev.handover.harness.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,11 +25,21 @@ import org.junit.jupiter.api.io.TempDir;
 /** What {@code start()} says of a data directory that cannot hold logs. */
 @Timeout(60)
 class DataDirectoryTest {
+    /** Drops the capability with which root writes everywhere. Another user might be unable to read the class path. */
+    private static final List<String> WITHOUT_ROOTS_ACCESS =
+            List.of("setpriv", "--bounding-set=-dac_override", "--inh-caps=-dac_override");
+
     @TempDir
     Path directory;
 
     private final InMemoryConfigurationStore store = new InMemoryConfigurationStore();
     private final InMemoryNetwork network = new InMemoryNetwork();
+
+    @AfterEach
+    void close() {
+        store.close();
+        network.close();
+    }
 
     private HaNode start(String id, Path data) {
         return HaNode.builder(NodeId.of(id))
@@ -57,18 +72,38 @@ class DataDirectoryTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldNameTheUserWhoMayNotWrite() throws Exception {
         Path locked = Files.createDirectory(
                 directory.resolve("locked"),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("r-xr-xr-x")));
-        assumeFalse(Files.isWritable(locked), "root may write everywhere");
-        refuses(locked, "no file can be created in it", "Give user " + System.getProperty("user.name"));
-        refuses(locked.resolve("data"), "it cannot be created", "Give user ");
+        Program.java(InLockedDirectory.class)
+                .with(locked.toString())
+                .under(Files.isWritable(locked) ? WITHOUT_ROOTS_ACCESS : List.of())
+                .succeed();
+    }
+
+    /** Checks the messages in a process to which the permissions of the directory apply. */
+    static final class InLockedDirectory {
+        private InLockedDirectory() {}
+
+        public static void main(String[] arguments) {
+            Path locked = Path.of(arguments[0]);
+            DataDirectoryTest test = new DataDirectoryTest();
+            try {
+                test.refuses(locked, "no file can be created in it", "Give user " + System.getProperty("user.name"));
+                test.refuses(locked.resolve("data"), "it cannot be created", "Give user ");
+            } finally {
+                test.close();
+            }
+        }
     }
 
     @Test
     void shouldCreateItWithItsParentsAndLeaveNothingButLogs() throws Exception {
-        Path data = directory.resolve("with spaces/\u00e4 # %20");
+        Charset ofNames = Charset.forName(System.getProperty("sun.jnu.encoding")); // ASCII with LC_ALL=C
+        String letter = ofNames.newEncoder().canEncode('\u00e4') ? "\u00e4" : "a";
+        Path data = directory.resolve("with spaces/" + letter + " # %20");
         try (HaNode node = start("a", data)) {
             assertThat(names(data)).isEmpty();
             node.join(GroupId.of("g"), new TestCluster.Journal())

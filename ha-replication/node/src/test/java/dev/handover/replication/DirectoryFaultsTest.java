@@ -12,17 +12,17 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.StorageFinding;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.storage.SegmentedLog;
 import dev.handover.replication.storage.StorageOptions;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,6 +32,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -300,45 +301,32 @@ class DirectoryFaultsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldKeepASecondProcessOutAndBeKeptOutByAFirst() throws Exception {
         pair();
-        Process second = start("a");
-        try (BufferedReader lines = lines(second)) {
-            assertThat(lines.readLine())
+        try (Child second = start("a")) {
+            assertThat(second.nextLine())
                     .contains("data directory " + directory.toRealPath().resolve("a/g") + " is in use by process "
                             + ProcessHandle.current().pid()
                             + "; stop it, or give this one a data directory of its own");
+            second.awaitExit();
         }
-        assertThat(second.waitFor(20, TimeUnit.SECONDS)).isTrue();
         submit(cluster.running.get("a"), 1); // as if nothing had been
         stop("b");
-        Process first = start("b");
-        try (BufferedReader lines = lines(first)) {
-            assertThat(lines.readLine()).isEqualTo("open");
+        try (Child first = start("b")) {
+            assertThat(first.nextLine()).isEqualTo("open");
             assertThatThrownBy(() -> cluster.start("b"))
                     .isInstanceOf(UncheckedIOException.class)
                     .hasMessageContaining("node b cannot start with this data directory: ")
                     .hasMessageContaining("is in use by process " + first.pid() + "; stop it");
-        } finally {
-            first.toHandle().destroyForcibly();
         }
-        assertThat(first.waitFor(20, TimeUnit.SECONDS)).isTrue();
         cluster.start("b").log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
     }
 
-    private static BufferedReader lines(Process process) {
-        return new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-    }
-
-    private Process start(String node) throws IOException {
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Opener.class.getName(),
-                        directory.resolve(node).resolve("g").toString(),
-                        node)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
+    private Child start(String node) {
+        return Program.java(Opener.class)
+                .with(directory.resolve(node).resolve("g").toString(), node)
+                .errorsTo(directory.resolve("opener.log"))
                 .start();
     }
 

@@ -138,7 +138,8 @@ class DrilledGroupTest {
                 "the end is recorded",
                 () -> Continuity.of(nodes.get(1).node()).export().contains("drill ended"));
 
-        Await.until("others may begin", () -> drills.status().join().obstacles().isEmpty());
+        Await.until(
+                "others may begin", () -> Await.get(drills.status()).obstacles().isEmpty());
         Proof killed = proof(nodes.get(1).node(), Failure.KILLED);
         assertThat(killed.state()).isEqualTo(Proof.State.MEASURED);
         assertThat(killed.drill()).isTrue();

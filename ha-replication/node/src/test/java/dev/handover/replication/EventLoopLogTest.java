@@ -4,10 +4,10 @@ import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.protocol.ProtocolOptions;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -67,14 +67,11 @@ class EventLoopLogTest {
         assertThat(turn.get(20, TimeUnit.SECONDS))
                 .as("tasks for a turn's commands")
                 .isEqualTo(1);
-        TestNodes.await(
-                Duration.ofSeconds(20),
-                () -> log.status().toString(),
-                () -> log.status().commitIndex() >= before + BURST);
+        Await.until(() -> log.status().toString(), () -> log.status().commitIndex() >= before + BURST);
         int tasksBefore = tasks.get();
         go.countDown();
         first.get(20, TimeUnit.SECONDS);
-        TestNodes.await(Duration.ofSeconds(20), answered::toString, () -> answered.get() == BURST);
+        Await.until(answered::toString, () -> answered.get() == BURST);
         assertThat(tasks.get() - tasksBefore).as("tasks for all answers").isLessThan(BURST / 4);
         assertThat(onIt).hasSize(BURST).containsOnly(true);
     }
@@ -88,7 +85,7 @@ class EventLoopLogTest {
         });
         loop.start();
         try {
-            TestNodes.await(Duration.ofSeconds(20), () -> "the loop's thread", loop::sleeps);
+            Await.until("the loop's thread", loop::sleeps);
             List<Runnable> afterwards = new ArrayList<>();
             EventLoopPort port = new EventLoopPort(loop, new Applier("applier", loop), afterwards::add);
             for (int i = 1; i <= EventLoopPort.PORTION; i++) {

@@ -222,7 +222,7 @@ class FailingCallbacksTest {
             Await.until(
                     "both are logged",
                     () -> warnings(lines, "standStillInARead") == 1 && warnings(lines, "standStillInAListener") == 1);
-            Await.until("time passes", new PassingTime(1500)::isOver);
+            Thread.sleep(1500); // a second warning would come after 100 ms
             assertThat(warnings(lines, "standStillInARead")).isOne();
             assertThat(warnings(lines, "standStillInAListener")).isOne();
         } finally {
@@ -230,17 +230,6 @@ class FailingCallbacksTest {
             logger.detachAppender(lines);
         }
         assertGoesOn(node);
-    }
-
-    /** A second warning would come after 100 ms. */
-    private record PassingTime(long millis, long begunNanos) {
-        PassingTime(long millis) {
-            this(millis, System.nanoTime());
-        }
-
-        boolean isOver() {
-            return System.nanoTime() - begunNanos > TimeUnit.MILLISECONDS.toNanos(millis);
-        }
     }
 
     private static boolean standStillInARead(CountDownLatch go) {

@@ -128,7 +128,7 @@ class FailoverRecordsTest {
     @Tag(Tier.SYSTEM)
     void shouldRecordEachFailoverOnceWhoeverIsKilledMeanwhile(int size) throws Exception {
         int rounds = Integer.getInteger("continuity.rounds", Repetitions.of(10, 30));
-        long seed = Long.getLong("continuity.seed", System.nanoTime());
+        long seed = Repetitions.seed();
         Random random = new Random(seed);
         Map<Long, Configuration> configurations = new ConcurrentHashMap<>();
         cluster.store

@@ -2,6 +2,7 @@ package dev.handover.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -66,13 +67,7 @@ class ForcesTest {
     void shouldLeaveNoThreadBehind() {
         forces.each(List.of(1, 2, 3, 4, 5), item -> {}, item -> {});
         forces.end();
-        List<Thread> left;
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        do {
-            left = Thread.getAllStackTraces().keySet().stream()
-                    .filter(thread -> thread.getName().startsWith("test-forces"))
-                    .toList();
-        } while (!left.isEmpty() && System.nanoTime() - deadline < 0);
-        assertThat(left).isEmpty();
+        Await.until("the threads end", () -> Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().startsWith("test-forces")));
     }
 }

@@ -161,13 +161,12 @@ class LostDirectoryTest {
         assertThat(faultOf(wrong))
                 .contains("Start node a with the directory", "the one that 'ha-admin archive restore' wrote")
                 .contains("Only if no such directory is left", "gives up everything that the group has stored");
-        String why = "";
-        while (!why.contains("The only copy")) { // when b has seen a
-            why = b.log()
-                    .awaitInSync(Duration.ofMillis(200))
-                    .handle((status, failure) -> String.valueOf(failure))
-                    .get(20, TimeUnit.SECONDS);
-        }
+        String why = Await.value(
+                "b has seen a",
+                () -> Await.get(b.log()
+                        .awaitInSync(Duration.ofMillis(200))
+                        .handle((status, failure) -> String.valueOf(failure))),
+                failure -> failure.contains("The only copy"));
         assertThat(why)
                 .contains("The only copy of group g is the one of node a", "Start node a with the directory")
                 .contains("This node waits, and continues by itself");

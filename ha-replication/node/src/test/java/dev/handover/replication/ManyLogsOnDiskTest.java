@@ -14,17 +14,17 @@ import dev.handover.OverloadedException;
 import dev.handover.Repetitions;
 import dev.handover.ReplicaFaultedException;
 import dev.handover.Role;
+import dev.handover.Tier;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.storage.FaultyDisk;
 import dev.handover.replication.storage.FaultyDisk.Operation;
 import dev.handover.replication.storage.JournalProbe;
 import dev.handover.replication.storage.Journals;
 import dev.handover.replication.storage.SegmentedLog;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -597,6 +597,7 @@ class ManyLogsOnDiskTest {
 
     @Test
     @Tag(Repetitions.TAG)
+    @Tag(Tier.SYSTEM)
     void shouldHaveAllThatWasAcknowledgedWhenTheProcessWasKilled() throws Exception {
         for (int round = 0; round < Repetitions.of(1, 3); round++) {
             cluster.onDisk = directory.resolve("round" + round);
@@ -621,31 +622,22 @@ class ManyLogsOnDiskTest {
     private static List<List<Long>> killChild(ManyLogs files, int enough) throws Exception {
         List<List<Long>> told = new ArrayList<>();
         files.groups.forEach(group -> told.add(new ArrayList<>()));
-        Process child = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Child.class.getName(),
-                        files.home().getParent().toString())
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        try (BufferedReader lines =
-                new BufferedReader(new InputStreamReader(child.getInputStream(), StandardCharsets.US_ASCII))) {
-            int count = 0;
-            boolean killed = false;
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                String[] words = line.split(" ");
-                if (words.length == 3) { // the last one may be cut
-                    told.get(Integer.parseInt(words[0])).add(Long.parseLong(words[1]));
-                    count++;
-                }
-                if (!killed && count >= enough && count % 100 == 0 && files.dependents() >= JournaledLogs.MANY) {
-                    killed = child.toHandle().destroyForcibly(); // SIGKILL; the handle's way leaves the pipe open
-                }
+        Path data = files.home().getParent();
+        try (Child child = Program.java(LoadedNode.class)
+                .with(data.toString())
+                .errorsTo(data.resolveSibling("node.log"))
+                .start()) {
+            for (int count = 0; count < enough; count++) {
+                child.nextLine();
             }
-            assertThat(killed).as("the child ended early").isTrue();
+            Await.until("many logs depend on the journal", () -> files.dependents() >= JournaledLogs.MANY);
+            assertThat(child.isAlive()).as("%s", child).isTrue();
+            child.kill();
+            for (String line : child.lines()) {
+                String[] words = line.split(" ");
+                told.get(Integer.parseInt(words[0])).add(Long.parseLong(words[1]));
+            }
         }
-        assertThat(child.waitFor(20, TimeUnit.SECONDS)).isTrue();
         return told;
     }
 
@@ -667,8 +659,8 @@ class ManyLogsOnDiskTest {
     }
 
     /** A node under load until it is killed, or who has started it is gone; tells what is acknowledged. */
-    static final class Child {
-        private Child() {}
+    static final class LoadedNode {
+        private LoadedNode() {}
 
         public static void main(String[] arguments) throws Exception {
             PrintStream told = System.out;
@@ -676,7 +668,7 @@ class ManyLogsOnDiskTest {
             try (TestCluster cluster = new TestCluster()) {
                 cluster.onDisk = Path.of(arguments[0]);
                 ManyLogs node = new ManyLogs(
-                        cluster, "a", GROUPS, 0, (group, number) -> told.print(group + " " + number + " .\n"));
+                        cluster, "a", GROUPS, 0, (group, number) -> told.print(group + " " + number + "\n"));
                 node.start().load();
                 assertThat(System.in.read()).as("end of the input").isEqualTo(-1);
             }

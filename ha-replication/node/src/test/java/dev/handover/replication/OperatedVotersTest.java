@@ -208,7 +208,7 @@ class OperatedVotersTest {
         HaNode d = nodes.start("d", builder -> {});
         Await.until("d is announced", () -> isAnnounced(a, d));
         d.close();
-        TestNodes.await(Duration.ofSeconds(5), () -> "d is forgotten", () -> !isAnnounced(a, d));
+        Await.until("d is forgotten", Duration.ofSeconds(5), () -> !isAnnounced(a, d));
     }
 
     private static boolean isAnnounced(HaNode by, HaNode node) {
@@ -227,9 +227,8 @@ class OperatedVotersTest {
                         () -> System.currentTimeMillis() + Duration.ofHours(3).toMillis()));
         join(d);
         join(e);
-        TestNodes.await(
-                Duration.ofMinutes(1),
-                () -> "e knows that its clock is wrong",
+        Await.until(
+                "e knows that its clock is wrong",
                 () -> !Continuity.of(e).clocks().wrong().isEmpty());
         ClockCheck clocks = Continuity.of(e).clocks();
         assertThat(clocks.wrong()).containsOnlyKeys(e.id());

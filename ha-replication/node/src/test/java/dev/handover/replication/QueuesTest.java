@@ -2,6 +2,8 @@ package dev.handover.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
+import dev.handover.Repetitions;
 import dev.handover.replication.protocol.ProtocolOptions;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -179,7 +182,7 @@ class QueuesTest {
         Runnable step = () -> steppedBy.add(Thread.currentThread());
         loop.start();
         for (int round = 1; round <= 2; round++) {
-            awaitSleep(loop);
+            Await.until("the loop sleeps", loop::sleeps);
             loop.postQuietly(new Worker.RunnableTask(step));
             loop.stepSoon();
             loop.postQuietly(new Worker.RunnableTask(step));
@@ -190,7 +193,7 @@ class QueuesTest {
         }
         lends.set(false);
         for (int round = 1; round <= 2; round++) {
-            awaitSleep(loop);
+            Await.until("the loop sleeps", loop::sleeps);
             CompletableFuture<Boolean> own = new CompletableFuture<>();
             loop.postQuietly(new Worker.RunnableTask(() -> own.complete(loop.isCurrentThread())));
             loop.stepSoon();
@@ -198,12 +201,6 @@ class QueuesTest {
         }
         loop.end();
         assertThat(loop.join(10_000)).isTrue();
-    }
-
-    private static void awaitSleep(Worker worker) {
-        while (!worker.sleeps()) {
-            Thread.onSpinWait();
-        }
     }
 
     @Test
@@ -224,8 +221,9 @@ class QueuesTest {
     }
 
     @Test
+    @Tag(Repetitions.TAG)
     void shouldMapLikeAHashMap() {
-        long seed = new Random().nextLong();
+        long seed = Repetitions.seed();
         Random random = new Random(seed);
         LongMap<String> map = new LongMap<>();
         Map<Long, String> twin = new HashMap<>();

@@ -236,17 +236,10 @@ class ReadsTest {
         Running b = nodes.get(1);
         get(a.log().submit(bytes("before")));
         cutOff(cluster, "a");
-        CompletableFuture<byte[]> written = CompletableFuture.completedFuture(new byte[0]);
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(15);
-        while (true) {
-            written = b.log().submit(bytes("after"));
-            try {
-                get(written);
-                break;
-            } catch (ExecutionException e) {
-                assertThat(System.nanoTime()).as("still %s", e).isLessThan(deadline);
-            }
-        }
+        Await.despiteExceptions("a new leader commits", () -> {
+            get(b.log().submit(bytes("after")));
+            return true;
+        });
         CompletableFuture<byte[]> read = a.log().query(bytes("after"));
         cluster.network.heal();
         assertThat(text(get(read))).as("not what the old leader knew").isEqualTo("true");

@@ -2,14 +2,10 @@ package dev.handover.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.harness.Program;
 import dev.handover.replication.TestCluster.Journal;
 import dev.handover.replication.TestCluster.Running;
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Timeout;
@@ -27,25 +23,9 @@ class SystemExitIT {
     @ParameterizedTest
     @ValueSource(strings = {"apply", "stage", "listener", "read"})
     void shouldCloseANodeWhoseCallbackHasCalledSystemExit(String callback) throws Exception {
-        Process exiting = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Exiting.class.getName(),
-                        callback)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        try (BufferedReader lines =
-                new BufferedReader(new InputStreamReader(exiting.getInputStream(), StandardCharsets.US_ASCII))) {
-            List<String> output = lines.lines().toList();
-            assertThat(exiting.waitFor(20, TimeUnit.SECONDS)).isTrue();
-            assertThat(exiting.exitValue()).isEqualTo(STATUS);
-            assertThat(output).contains("closed").noneMatch(line -> IN_VAIN.matcher(line)
-                    .find());
-        } finally {
-            exiting.destroyForcibly();
-        }
+        Program.Result result = Program.java(Exiting.class).with(callback).run();
+        assertThat(result.exitCode()).as(result.output()).isEqualTo(STATUS);
+        assertThat(result.output().lines()).contains("closed").noneMatch(IN_VAIN.asPredicate());
     }
 
     /** The process. */

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -136,17 +137,21 @@ final class TwoSites implements AutoCloseable {
 
     /** Repeats a request while it is refused, which changes nothing. */
     Map<String, Object> insist(List<String> site, boolean onLeader, String request) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(40);
-        while (true) {
+        AtomicReference<Map<String, Object>> answer = new AtomicReference<>();
+        AtomicReference<Throwable> refusal = new AtomicReference<>();
+        Await.until(() -> "'" + request + "' is accepted; last refusal: " + refusal.get(), () -> {
             try {
-                return ask(onLeader ? leader(site) : site.get(0), request);
+                answer.set(ask(onLeader ? leader(site) : site.get(0), request));
+                return true;
             } catch (ExecutionException e) {
-                if (!(e.getCause() instanceof IllegalArgumentException) || System.nanoTime() - deadline > 0) {
+                if (!(e.getCause() instanceof IllegalArgumentException)) {
                     throw e;
                 }
-                Thread.sleep(50);
+                refusal.set(e.getCause());
+                return false;
             }
-        }
+        });
+        return answer.get();
     }
 
     /** Takes the group over as soon as that is allowed, and returns what was shown. */

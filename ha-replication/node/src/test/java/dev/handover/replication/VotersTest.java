@@ -66,7 +66,7 @@ class VotersTest extends VotersFixture {
             throw new IllegalStateException("cannot apply");
         });
         log.awaitLeader(LIMIT).thenCompose(leader -> log.submit(new byte[1]));
-        Await.until(LIMIT, () -> "it has stopped itself", () -> log.status().fault() != null);
+        Await.until("it has stopped itself", () -> log.status().fault() != null);
         assertThat(log.status().fault())
                 .containsPattern("ha-admin log skip --group orders --index \\d+ --voters a=memory:97$");
     }
@@ -78,16 +78,16 @@ class VotersTest extends VotersFixture {
             begin(name, voters);
         }
         HaNode a = nodes.get("a");
-        Await.until(LIMIT, () -> "all vote", () -> status(a).missing().isEmpty());
+        Await.until("all vote", () -> status(a).missing().isEmpty());
         assertThat(status(a).canLoseAnother()).isTrue();
         assertThat(status(a).problem()).isEmpty();
         nodes.remove("b").crash();
-        Await.until(LIMIT, () -> "b is missing", () -> status(a).missing().containsKey(NodeId.of("b")));
+        Await.until("b is missing", () -> status(a).missing().containsKey(NodeId.of("b")));
         assertThat(status(a).canDecide()).isTrue();
         assertThat(status(a).canLoseAnother()).isFalse();
         assertThat(status(a).problem()).contains("voter b: not connected. If another voter fails, failovers wait");
         nodes.remove("c").crash();
-        Await.until(LIMIT, () -> "c is missing", () -> !status(a).canDecide());
+        Await.until("c is missing", () -> !status(a).canDecide());
         assertThat(status(a).problem()).contains("Most voters are missing");
     }
 
@@ -120,8 +120,7 @@ class VotersTest extends VotersFixture {
         assertThat(first).isNotNull();
         ReplicatedLog log = nodes.get(first).log(GroupId.of("billing")).orElseThrow();
         Await.until(
-                LIMIT,
-                () -> "others are in sync",
+                "others are in sync",
                 () -> log.status().configuration().inSync().size() == 3);
         nodes.remove(first).close();
         String second = first;
@@ -179,7 +178,6 @@ class VotersTest extends VotersFixture {
         }
         System.out.println("failover after " + (System.nanoTime() - begun) / 1_000_000 + " ms");
         logs.put(leader, begin(leader, voters));
-        Await.until(
-                LIMIT, () -> "in sync again", () -> logs.get(leader).status().role() == Role.FOLLOWER);
+        Await.until("in sync again", () -> logs.get(leader).status().role() == Role.FOLLOWER);
     }
 }

@@ -2,6 +2,7 @@ package dev.handover.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +35,7 @@ class WorkerTest {
         CountDownLatch enough = new CountDownLatch(1);
         CountDownLatch opened = new CountDownLatch(1);
         worker.start();
-        TestNodes.await(LIMIT, () -> "asleep", worker::sleeps);
+        Await.until("asleep", worker::sleeps);
         worker.postQuietly(new Worker.RunnableTask(() -> {
             helping.countDown();
             awaitQuietly(enough);
@@ -48,7 +49,7 @@ class WorkerTest {
                 .findAny()
                 .orElseThrow();
         LockSupport.unpark(thread);
-        TestNodes.await(LIMIT, () -> "known to sleep again", worker::sleeps);
+        Await.until("known to sleep again", worker::sleeps);
         worker.postQuietly(new Worker.RunnableTask(opened::countDown));
         enough.countDown();
         assertThat(opened.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();

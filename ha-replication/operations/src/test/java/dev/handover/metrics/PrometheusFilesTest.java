@@ -1,16 +1,14 @@
 package dev.handover.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.File;
+import dev.handover.Tier;
+import dev.handover.harness.Program;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,18 +28,20 @@ class PrometheusFilesTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldPassPromtool() throws Exception {
-        needPromtool();
-        promtool(
-                "check",
-                "rules",
-                PrometheusFiles.RULES.toAbsolutePath().normalize().toString());
+        Program.of(
+                        "promtool",
+                        "check",
+                        "rules",
+                        PrometheusFiles.RULES.toAbsolutePath().normalize().toString())
+                .succeed();
     }
 
     /** Series as nodes give them, and the alerts that must, and must not, come of them. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldFireWhenItShould() throws Exception {
-        needPromtool();
         String leads = PrometheusFiles.name(HandoverMeter.SERVES);
         String redundancy = PrometheusFiles.name(HandoverMeter.REDUNDANCY);
         String test = "rule_files: [" + PrometheusFiles.RULES.toAbsolutePath().normalize() + "]\n"
@@ -74,13 +74,12 @@ class PrometheusFilesTest {
                         "{severity: critical, group: h, node: a}",
                         "h has one copy left, on a",
                         "bring a missing node back; do not restart the last one");
-        Path file = Files.writeString(directory.resolve("test.yml"), test);
-        promtool("test", "rules", file.toString());
+        testRules(test);
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldFireWhenAllNodesAreDeadAndTellClustersApart() throws Exception {
-        needPromtool();
         String leads = PrometheusFiles.name(HandoverMeter.SERVES);
         String redundancy = PrometheusFiles.name(HandoverMeter.REDUNDANCY);
         String test = "rule_files: [" + PrometheusFiles.RULES.toAbsolutePath().normalize() + "]\n"
@@ -100,10 +99,7 @@ class PrometheusFilesTest {
                 + "          - exp_labels: {severity: critical, job: test, group: h, node: a}\n"
                 + "            exp_annotations: {summary: \"h has one copy left, on a\","
                 + " remedy: \"bring a missing node back; do not restart the last one\"}\n";
-        promtool(
-                "test",
-                "rules",
-                Files.writeString(directory.resolve("test.yml"), test).toString());
+        testRules(test);
     }
 
     private static String noLeader(String group) {
@@ -113,8 +109,8 @@ class PrometheusFilesTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldFireWhenTheStoreIsAwayOrOlder() throws Exception {
-        needPromtool();
         String test = "rule_files: [" + PrometheusFiles.RULES.toAbsolutePath().normalize() + "]\n"
                 + "evaluation_interval: 5s\ntests:\n  - interval: 5s\n    input_series:\n"
                 + series(
@@ -139,16 +135,13 @@ class PrometheusFilesTest {
                         "{severity: critical, group: g, node: a}",
                         "the configuration store has an older state of g than a has seen",
                         "start no further node, and give the store its newest state back; docs/recovery.md, ZooKeeper is lost or restored");
-        promtool(
-                "test",
-                "rules",
-                Files.writeString(directory.resolve("test.yml"), test).toString());
+        testRules(test);
     }
 
     /** A cluster of three loses one voter, then another one, and each node tells what it sees. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldFireWhenVotersAreMissingForLongerThanARollingRestart() throws Exception {
-        needPromtool();
         String voters = PrometheusFiles.name(HandoverMeter.VOTERS);
         String missing = PrometheusFiles.name(HandoverMeter.VOTERS_MISSING);
         String test = "rule_files: [" + PrometheusFiles.RULES.toAbsolutePath().normalize() + "]\n"
@@ -178,16 +171,13 @@ class PrometheusFilesTest {
                         "start the missing voters, and restart nothing else; the operations page of a node names them")
                 + none("35m", "HandoverVoterMissing") // one alert at a time
                 + none("41m", "HandoverVotersLost") + none("55m", "HandoverVoterMissing");
-        promtool(
-                "test",
-                "rules",
-                Files.writeString(directory.resolve("test.yml"), test).toString());
+        testRules(test);
     }
 
     /** One alert, which says what to do, and not also that nobody leads. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldFireWhenALeaderCanCommitNothing() throws Exception {
-        needPromtool();
         String test = "rule_files: [" + PrometheusFiles.RULES.toAbsolutePath().normalize() + "]\n"
                 + "evaluation_interval: 5s\ntests:\n  - interval: 5s\n    input_series:\n"
                 + series(PrometheusFiles.name(HandoverMeter.SERVES) + "{group=\"g\", node=\"a\"}", "1x12 0x60")
@@ -208,15 +198,12 @@ class PrometheusFilesTest {
                         "{severity: critical, group: g}",
                         "nobody leads g",
                         "is an in-sync node up, does the configuration store answer? docs/monitoring.md");
-        promtool(
-                "test",
-                "rules",
-                Files.writeString(directory.resolve("test.yml"), test).toString());
+        testRules(test);
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldNameTheNodeWhoseClockIsWrong() throws Exception {
-        needPromtool();
         String error = PrometheusFiles.name(HandoverMeter.CLOCK_ERROR);
         String spread = PrometheusFiles.name(HandoverMeter.CLOCK_SPREAD);
         String test = "rule_files: [" + PrometheusFiles.RULES.toAbsolutePath().normalize() + "]\n"
@@ -241,16 +228,13 @@ class PrometheusFilesTest {
                         "the clocks of the nodes differ by 1m 0s, and it is not known which one is right",
                         "check the time synchronisation of each host; docs/monitoring.md, clocks")
                 + none("10m", "HandoverClockWrong") + none("10m", "HandoverClocksDiffer");
-        promtool(
-                "test",
-                "rules",
-                Files.writeString(directory.resolve("test.yml"), test).toString());
+        testRules(test);
     }
 
     /** What has just started may lag, and partitions move, without an alert from its first scrape. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldNotFireFromTheFirstScrape() throws Exception {
-        needPromtool();
         String test = "rule_files: [" + PrometheusFiles.RULES.toAbsolutePath().normalize() + "]\n"
                 + "evaluation_interval: 15s\ntests:\n  - interval: 15s\n    input_series:\n"
                 + series(
@@ -267,16 +251,13 @@ class PrometheusFilesTest {
                         "{severity: warning, group: g, node: a}",
                         "a follower of g has been 10,000 entries behind for five minutes",
                         "look at its disk and its network");
-        promtool(
-                "test",
-                "rules",
-                Files.writeString(directory.resolve("test.yml"), test).toString());
+        testRules(test);
     }
 
     /** One alert for a failure, whatever number of nodes report it; none for what was never measured. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldFireWhenAProofIsTooOld() throws Exception {
-        needPromtool();
         String good = PrometheusFiles.name(HandoverMeter.PROOF_GOOD);
         String test = "rule_files: [" + PrometheusFiles.RULES.toAbsolutePath().normalize() + "]\n"
                 + "evaluation_interval: 10m\ntests:\n  - interval: 10m\n    input_series:\n"
@@ -294,16 +275,13 @@ class PrometheusFilesTest {
                         "{severity: warning, failure: killed}",
                         "the last proof of surviving 'killed' is too old (90 days, or handover.continuity.max-proof-age), or missed its target",
                         "do a drill, or find out what took so long; docs/continuity.md");
-        promtool(
-                "test",
-                "rules",
-                Files.writeString(directory.resolve("test.yml"), test).toString());
+        testRules(test);
     }
 
     /** 1,000 calls a minute and 99.9 %. The errors begin after six hours, and the alarm at the minute of the nodes. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldFireWhenAnErrorBudgetBurns() throws Exception {
-        needPromtool();
         String test = "rule_files: [" + PrometheusFiles.RULES.toAbsolutePath().normalize() + "]\n"
                 + "evaluation_interval: 1m\ntests:\n  - interval: 1m\n    input_series:\n"
                 + budget("five-percent", "0+1000x360 360950+950x39 399000+1000x30", "0x360 50+50x39 2000x30")
@@ -318,10 +296,7 @@ class PrometheusFilesTest {
                         "the error budget five-percent burns quickly",
                         "look at the open incidents on the operations page; docs/budgets-and-actions.md")
                 + none("406m", "HandoverBudgetBurns") + none("420m", "HandoverBudgetBurns");
-        promtool(
-                "test",
-                "rules",
-                Files.writeString(directory.resolve("test.yml"), test).toString());
+        testRules(test);
     }
 
     private static String budget(String name, String good, String bad) {
@@ -334,8 +309,8 @@ class PrometheusFilesTest {
 
     /** A following site, which loses the other one after five minutes. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldFireOnAFollowingSiteOnlyWhenItsCopyGrowsOld() throws Exception {
-        needPromtool();
         String test = "rule_files: [" + PrometheusFiles.RULES.toAbsolutePath().normalize() + "]\n"
                 + "evaluation_interval: 15s\ntests:\n  - interval: 15s\n    input_series:\n"
                 + series(HandoverMeter.SERVES, "g", "b", "0x40")
@@ -350,16 +325,13 @@ class PrometheusFilesTest {
                         "{severity: warning, group: g}",
                         "the following site has no recent copy of g",
                         "ha-admin site status on both sites; docs/second-site.md");
-        promtool(
-                "test",
-                "rules",
-                Files.writeString(directory.resolve("test.yml"), test).toString());
+        testRules(test);
     }
 
     /** Node b is slow for a minute, hands over, and counts as slow for ten more. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldFireOnlyForANodeThatStaysSlow() throws Exception {
-        needPromtool();
         String slow = PrometheusFiles.name(HandoverMeter.SLOW);
         String test = "rule_files: [" + PrometheusFiles.RULES.toAbsolutePath().normalize() + "]\n"
                 + "evaluation_interval: 1m\ntests:\n  - interval: 1m\n    input_series:\n"
@@ -374,16 +346,13 @@ class PrometheusFilesTest {
                         "a has counted as slow for a quarter of an hour",
                         "its operations page and its log name the reason; docs/monitoring.md, slow nodes")
                 + none("23m", "HandoverNodeSlow");
-        promtool(
-                "test",
-                "rules",
-                Files.writeString(directory.resolve("test.yml"), test).toString());
+        testRules(test);
     }
 
     /** Node b is cut off, and has an old copy. The leadership of "full" moves from a to c after 90 s. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldFireForTheOutboxAndTheSharedStateOfTheLeader() throws Exception {
-        needPromtool();
         String sender =
                 "the log of the leader says why its sender fails; docs/monitoring.md, shared state and outboxes";
         String test = "rule_files: [" + PrometheusFiles.RULES.toAbsolutePath().normalize() + "]\n"
@@ -432,10 +401,7 @@ class PrometheusFilesTest {
                         sender)
                 + none("11m", "HandoverOutboxNearlyFull") + none("11m", "HandoverOutboxLate")
                 + none("11m", "HandoverSharedStateNearlyFull");
-        promtool(
-                "test",
-                "rules",
-                Files.writeString(directory.resolve("test.yml"), test).toString());
+        testRules(test);
     }
 
     private static String series(HandoverMeter meter, String group, String node, String values) {
@@ -456,29 +422,8 @@ class PrometheusFilesTest {
                 + "\n            exp_annotations: {summary: \"" + summary + "\", remedy: \"" + remedy + "\"}\n";
     }
 
-    private static void needPromtool() {
-        assumeTrue(
-                Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
-                        .anyMatch(path -> Files.isExecutable(Path.of(path, "promtool"))),
-                "promtool is not installed: apt-get install prometheus");
-    }
-
-    private void promtool(String... arguments) throws Exception {
-        Path output = directory.resolve("promtool.out");
-        String[] command = new String[arguments.length + 1];
-        command[0] = "promtool";
-        System.arraycopy(arguments, 0, command, 1, arguments.length);
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
-            assertThat(process.exitValue())
-                    .as(Files.readString(output, StandardCharsets.UTF_8))
-                    .isZero();
-        } finally {
-            process.destroyForcibly();
-        }
+    private void testRules(String test) throws IOException {
+        Path file = Files.writeString(directory.resolve("test.yml"), test);
+        Program.of("promtool", "test", "rules", file.toString()).succeed();
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.ProjectFiles;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.continuity.ActionReport.Outcome;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.DrillKind;
@@ -33,12 +34,14 @@ import java.util.function.Consumer;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The program of the manual's page, on nodes whose wall clock is moved by hand. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class BudgetsAndActionsTest {
     private static Method install;
 

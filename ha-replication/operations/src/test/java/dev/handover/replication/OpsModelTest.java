@@ -110,7 +110,7 @@ class OpsModelTest {
         });
         assertThat(get(model.health().live()).ok()).isFalse();
         hang.countDown();
-        Await.until("alive again", () -> model.health().live().join().ok());
+        Await.until("alive again", () -> Await.get(model.health().live()).ok());
         a.node().close();
         assertThat(get(model.health().live()).detail()).contains("was closed");
     }
@@ -140,7 +140,8 @@ class OpsModelTest {
         assertThat(behind.ok()).isFalse();
         assertThat(behind.detail()).contains(" entries behind, more than 2; ").contains("g/b follower");
         hang.countDown();
-        Await.until("it has caught up", () -> b.health().inSync("g", 0).join().ok());
+        Await.until(
+                "it has caught up", () -> Await.get(b.health().inSync("g", 0)).ok());
     }
 
     @Test

@@ -2,27 +2,27 @@ package dev.handover.replication;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
+import dev.handover.Tier;
+import dev.handover.harness.Program;
 import dev.handover.metrics.PrometheusMetrics;
 import dev.handover.ops.OpsItem;
 import dev.handover.ops.OpsModel;
 import dev.handover.shared.SharedLock;
 import dev.handover.shared.SharedState;
 import io.micrometer.core.instrument.Gauge;
-import java.io.File;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -142,7 +142,24 @@ class SharedStateShownTest {
     }
 
     @Test
-    void shouldGiveAnyNamesABoundedNumberOfValidSeries() throws Exception {
+    void shouldGiveAnyNamesABoundedNumberOfValidSeries() {
+        assertThat(scrapeWithUnusualNames().lines().filter(line -> line.startsWith("handover_shared_map_entries{")))
+                .hasSize(50)
+                .doesNotHaveDuplicates()
+                .allMatch(line -> line.length() < 200 && line.endsWith("node=\"a\"} 1.0"));
+    }
+
+    @Test
+    @Tag(Tier.SYSTEM)
+    void shouldPassPromtoolWithAnyNames() {
+        String series = scrapeWithUnusualNames()
+                .lines()
+                .filter(line -> line.contains("handover_shared"))
+                .collect(Collectors.joining("\n", "", "\n"));
+        Program.of("promtool", "check", "metrics").input(series).succeed();
+    }
+
+    private String scrapeWithUnusualNames() {
         SharedState shared = SharedState.join(a);
         List<String> hostile = List.of("\"} 1\nup{a=\"", "\\", "", "\ud800", "\ud801", "\0", "x".repeat(60_000));
         hostile.forEach(name -> shared.map(name).put("key", "value"));
@@ -153,34 +170,6 @@ class SharedStateShownTest {
             shared.map("map-" + i).put("key", "value");
         }
         Await.until("all are counted", () -> gauge("handover.shared.maps") == hostile.size() + 60);
-
-        String scrape = new String(metrics.scrape().getBytes(UTF_8), UTF_8);
-        assertThat(scrape.lines().filter(line -> line.startsWith("handover_shared_map_entries{")))
-                .hasSize(50)
-                .doesNotHaveDuplicates()
-                .allMatch(line -> line.length() < 200 && line.endsWith("node=\"a\"} 1.0"));
-        shouldPassPromtool(scrape);
-    }
-
-    private void shouldPassPromtool(String scrape) throws Exception {
-        assumeTrue(
-                Arrays.stream(System.getenv("PATH").split(File.pathSeparator, -1))
-                        .anyMatch(path -> Files.isExecutable(Path.of(path, "promtool"))),
-                "promtool is not installed: apt-get install prometheus");
-        Path input = Files.write(
-                directory.resolve("scrape"),
-                scrape.lines().filter(line -> line.contains("handover_shared")).toList());
-        Path output = directory.resolve("promtool.out");
-        Process process = new ProcessBuilder("promtool", "check", "metrics")
-                .redirectInput(input.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
-            assertThat(process.exitValue()).as(Files.readString(output)).isZero();
-        } finally {
-            process.destroyForcibly();
-        }
+        return new String(metrics.scrape().getBytes(UTF_8), UTF_8);
     }
 }

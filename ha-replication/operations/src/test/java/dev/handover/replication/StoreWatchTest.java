@@ -21,7 +21,6 @@ import dev.handover.metrics.HandoverMetrics;
 import dev.handover.replication.TestCluster.Journal;
 import dev.handover.replication.TestCluster.Running;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -84,12 +83,11 @@ class StoreWatchTest {
             metrics.bindTo(registry);
             assertThat(reachable(registry)).containsOnly(1.0).hasSize(6);
 
-            long since = System.nanoTime();
             cluster.store.reachable(false);
-            while (coordination(a).size() < 6) {
-                a.log().submit(bytes("x")).get(20, TimeUnit.SECONDS); // writes go on
-            }
-            assertThat(Duration.ofNanos(System.nanoTime() - since)).isLessThan(LONG);
+            Await.until("all groups report the outage", LONG, () -> {
+                Await.get(a.log().submit(bytes("x"))); // writes go on
+                return coordination(a).size() >= 6;
+            });
             assertThat(coordination(a)).noneMatch(HaEvent.Coordination::reachable);
             assertThat(a.node().storeStatus().reachable()).isFalse();
             assertThat(a.node().storeStatus().detail()).contains("the store cannot be reached");

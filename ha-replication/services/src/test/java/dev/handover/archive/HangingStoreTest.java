@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.archive.rehearsal.Rehearsal;
@@ -155,7 +156,7 @@ class HangingStoreTest {
                     .dataDirectory(Path.of("in-memory"))
                     .start();
             join(node, GROUP).submit(new byte[9]).get(30, SECONDS);
-            TestNodes.await(Duration.ofSeconds(30), () -> "it archives", () -> !store.objects.isEmpty());
+            Await.until("it archives", () -> !store.objects.isEmpty());
             ReplicatedLog log = join(node, GroupId.of("invoices"));
             hangs = true;
             log.submit(new byte[9]).get(30, SECONDS);

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.archive.rehearsal.Rehearsal;
@@ -91,7 +92,7 @@ class LiveRehearsalTest {
     }
 
     private void awaitArchived(long index) throws Exception {
-        TestNodes.await(Duration.ofSeconds(30), () -> "entry " + index + " is archived", () -> nodes.stream()
+        Await.until(() -> "entry " + index + " is archived", () -> nodes.stream()
                 .flatMap(node -> node.archiveStatus(GROUP).stream())
                 .anyMatch(status -> status.archivedIndex() >= index));
     }
@@ -127,7 +128,7 @@ class LiveRehearsalTest {
         for (int i = 0; i < 3; i++) {
             int more = confirmed.size() + 50;
             archive.full = i > 0; // the archive is late in all ways
-            TestNodes.await(Duration.ofSeconds(30), () -> "more commands", () -> confirmed.size() >= more);
+            Await.until("more commands", () -> confirmed.size() >= more);
             List<Instant> before = List.copyOf(confirmed);
             List<Counter> restored = new ArrayList<>();
             RehearsalReport report = rehearse(restored);

@@ -3,6 +3,7 @@ package dev.handover.shared;
 import static dev.handover.shared.MapModel.ABSENT;
 
 import dev.handover.HandoverException;
+import dev.handover.Repetitions;
 import dev.handover.replication.history.Operation;
 import dev.handover.shared.LockOwnerModel.Kind;
 import java.time.Duration;
@@ -10,9 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,6 +21,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /** An application that uses a lock on one thread and a map on another, and records what the calls return. */
 final class RecordingInstance {
+    private static final Random RANDOM = new Random(Repetitions.seed());
+
     /** What all instances have seen. */
     static final class History {
         final Queue<Operation<LockOwnerModel.Call, Boolean>> lock = new ConcurrentLinkedQueue<>();
@@ -59,7 +62,7 @@ final class RecordingInstance {
         FutureTask<?> task = new FutureTask<>(() -> {
             while (!hasEnded()) {
                 step.run();
-                LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(2_000_000));
+                LockSupport.parkNanos(RANDOM.nextLong(2_000_000));
             }
             return null;
         });
@@ -98,8 +101,7 @@ final class RecordingInstance {
         long invoked = history.now();
         SharedLock lock;
         try {
-            lock = shared.tryLock(
-                    "billing", Duration.ofMillis(ThreadLocalRandom.current().nextInt(3) * 20L));
+            lock = shared.tryLock("billing", Duration.ofMillis(RANDOM.nextInt(3) * 20L));
         } catch (HandoverException e) {
             return; // the request is withdrawn
         }
@@ -143,7 +145,7 @@ final class RecordingInstance {
                 MapModel.Kind.REPLACE,
                 MapModel.Kind.SWAP);
         long invoked = history.now();
-        MapModel.Kind kind = kinds.get(ThreadLocalRandom.current().nextInt(kinds.size()));
+        MapModel.Kind kind = kinds.get(RANDOM.nextInt(kinds.size()));
         MapModel.Call call = new MapModel.Call(history.key, kind, lastSeen, "v" + invoked);
         try {
             String answer = call(map, call);

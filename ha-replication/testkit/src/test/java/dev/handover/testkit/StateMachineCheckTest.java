@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.CommandRejectedException;
+import dev.handover.Tier;
 import dev.handover.replication.Command;
 import dev.handover.replication.InPlaceStateMachine;
 import dev.handover.replication.Outbox;
@@ -23,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -90,6 +92,7 @@ class StateMachineCheckTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldPassACorrectStateMachineWhoseSnapshotsHaveNoOrder() {
         StateMachineCheck.of(Counts::new).run(COMMANDS);
         StateMachineCheck.of(Counts::new).comparing(counts -> counts.counts).run(COMMANDS);
@@ -122,6 +125,7 @@ class StateMachineCheckTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldCompareWhatIsAddedToTheOutbox() {
         StateMachineCheck.of(Mails::new).run(COMMANDS);
         shouldFind(RandomMails::new, "command 1 of 8, 'tea',", "'tea 1 of 1', and in the outbox 'mail ");
@@ -146,6 +150,7 @@ class StateMachineCheckTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldFindClocks() {
         shouldFind(Clock::new, "command 1 of 8, 'tea',", "'1 at ", "timestampMillis");
         shouldFind(Seconds::new, "'1 at ", "of 8,");
@@ -194,6 +199,7 @@ class StateMachineCheckTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldFindOrdersOfHashesAndDefaultLocales() {
         shouldFind(SetOrder::new, "a copy in a new JVM answered command 1 of 8");
         shouldFind(IdentityOrder::new, "is not deterministic");
@@ -377,6 +383,7 @@ class StateMachineCheckTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldSayWhatANewJvmNeeds() {
         Object captured = new Object();
         assertThatThrownBy(() -> StateMachineCheck.of(() -> captured == null ? null : new Counts())

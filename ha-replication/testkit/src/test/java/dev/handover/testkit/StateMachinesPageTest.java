@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.NodeId;
 import dev.handover.ProjectFiles;
 import dev.handover.Tier;
+import dev.handover.harness.Program;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.InMemoryConfigurationStore;
 import dev.handover.replication.InMemoryNetwork;
@@ -15,9 +16,9 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -52,28 +53,10 @@ class StateMachinesPageTest {
         }
         int compiled = ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new));
         assertThat(compiled).isZero();
-        assertThat(run(classPath)).contains("the shop has 1 order").contains("3 tests passed");
-    }
-
-    private String run(String classPath) throws Exception {
-        Path output = directory.resolve("output");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-classpath",
-                        classPath,
-                        StateMachinesPageTest.class.getName())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            assertThat(process.waitFor(200, TimeUnit.SECONDS)).isTrue();
-            String text = Files.readString(output);
-            assertThat(process.exitValue()).as(text).isZero();
-            return text;
-        } finally {
-            process.destroyForcibly();
-        }
+        String output = Program.java("-cp", classPath, StateMachinesPageTest.class.getName())
+                .limit(Duration.ofSeconds(200))
+                .succeed();
+        assertThat(output).contains("the shop has 1 order").contains("3 tests passed");
     }
 
     /** In the process that has the page's classes: opens the shop, and runs the tests. */

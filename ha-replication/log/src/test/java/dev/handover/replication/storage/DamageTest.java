@@ -12,6 +12,7 @@ import static dev.handover.replication.storage.LogFixture.segments;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.replication.protocol.LogEntry;
@@ -121,9 +122,8 @@ class DamageTest {
         try (SegmentedLog log = open(directory)) {
             log.append(entries(21, 30, 3, 200));
             log.force();
-            while (segments(directory).size() < 2) {
-                Thread.onSpinWait(); // the spare is being made, and a copy of what is being renamed fails
-            }
+            // the spare is being made, and a copy of what is being renamed fails
+            Await.until("the next segment exists", () -> segments(directory).size() >= 2);
             Path unsealed = copyOf("unsealed");
             flip(segments(unsealed).get(0), positionOf(25));
             assertHoldsAfterTwoStarts(unsealed, entries(1, 24, 3, 200)); // the known limit: it looks torn

@@ -2,13 +2,14 @@ package dev.handover.replication.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.atIndex;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.handover.Tier;
+import dev.handover.harness.Program;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,12 +19,11 @@ class DiskTest {
     @TempDir
     Path directory;
 
-    /** The reader goes through the page cache, and has taken in what was there before. */
+    /** The reader has the old content in the page cache. The test also holds on a file system without direct writes. */
     @Test
     void shouldShowReadersWhatWasWrittenPastThePageCache() throws IOException {
         Path path = directory.resolve("file");
         try (Disk.WritableFile file = Disk.REAL.openForBlocks(path)) {
-            assumeTrue(file.isDirect(), "the file system of " + directory + " takes no direct writes");
             Disk.writeFully(file, Block.memory(BLOCKS * Block.SIZE), 0);
             try (Disk.ReadableFile reader = Disk.REAL.openToRead(path)) {
                 byte[] all = new byte[BLOCKS * Block.SIZE];
@@ -62,11 +62,12 @@ class DiskTest {
         }
     }
 
-    /** As ramfs, which takes none; skipped where the machine does not permit to mount one. */
+    /** Ramfs does not support direct writes. Needs root. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldWriteThroughThePageCacheWhereTheFileSystemTakesNoDirectWrites() throws Exception {
         Path mounted = Files.createDirectory(directory.resolve("mounted"));
-        assumeTrue(run("mount", "-t", "ramfs", "none", mounted.toString()) == 0, "this machine does not permit ramfs");
+        Program.of("mount", "-t", "ramfs", "none", mounted.toString()).succeed();
         try {
             Path path = mounted.resolve("file");
             try (Disk.WritableFile file = Disk.REAL.openForBlocks(path)) {
@@ -76,15 +77,7 @@ class DiskTest {
             }
             assertThat(Files.readAllBytes(path)).hasSize(2 * Block.SIZE).contains((byte) 1, atIndex(Block.SIZE + 7));
         } finally {
-            assertThat(run("umount", mounted.toString())).isZero();
+            Program.of("umount", mounted.toString()).succeed();
         }
-    }
-
-    private static int run(String... command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        return process.waitFor(30, TimeUnit.SECONDS) ? process.exitValue() : -1;
     }
 }

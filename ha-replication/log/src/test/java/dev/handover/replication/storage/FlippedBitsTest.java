@@ -7,6 +7,7 @@ import static dev.handover.replication.storage.LogFixture.open;
 import static dev.handover.replication.storage.LogFixture.readAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Repetitions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +27,7 @@ class FlippedBitsTest {
     Path root;
 
     @Test
+    @Tag(Repetitions.TAG)
     void shouldHoldEverythingOrSayThatItIsDamagedWhicheverBitRots() throws IOException {
         Path original = root.resolve("original");
         try (SegmentedLog log = open(original, new CrashDisk(new Random(1)))) {
@@ -43,7 +46,7 @@ class FlippedBitsTest {
                     .toList();
         }
         assertThat(files).hasSizeGreaterThan(5);
-        long seed = System.nanoTime();
+        long seed = Repetitions.seed();
         Random random = new Random(seed);
         int damaged = 0;
         for (Path file : files) {

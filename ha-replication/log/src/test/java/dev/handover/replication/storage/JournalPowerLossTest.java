@@ -8,6 +8,7 @@ import static dev.handover.replication.storage.LogFixture.readAll;
 import static dev.handover.replication.storage.LogFixture.same;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Repetitions;
 import dev.handover.replication.protocol.LogEntry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,8 +65,9 @@ class JournalPowerLossTest {
     }
 
     @Test
+    @Tag(Repetitions.TAG)
     void shouldLoseNothingThatWasForcedWheneverThePowerGoes() throws IOException {
-        long seed = System.nanoTime();
+        long seed = Repetitions.seed();
         Random random = new Random(seed);
         for (int round = 0; round < 8; round++) {
             Map<String, Twin> twins = new HashMap<>(Map.of("a", new Twin(), "b", new Twin(), "c", new Twin()));

@@ -4,12 +4,12 @@ import static dev.handover.replication.storage.LogFixture.assertSame;
 import static dev.handover.replication.storage.LogFixture.entries;
 import static dev.handover.replication.storage.LogFixture.readAll;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.BufferedReader;
+import dev.handover.Await;
+import dev.handover.Tier;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import java.io.IOException;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -17,15 +17,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A real file system, ext4 on a loop device, that is shut down in the middle of writing and drops whatever was not forced (ioctl {@code EXT4_IOC_SHUTDOWN} without flushing its journal). Skipped where the
- * machine does not permit it: it takes root, loop devices, {@code mkfs.ext4} and {@code python3}.
+ * Shuts down ext4 on a loop device in the middle of writing, which drops all data that was not synced (ioctl
+ * {@code EXT4_IOC_SHUTDOWN} without a flush of the journal). Needs root, loop devices, {@code mkfs.ext4} and
+ * {@code python3}.
  */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class PowerLossOnExt4Test {
     /** Says when it is ready, and waits for a word. */
     private static final String SHUT_DOWN = "import os, fcntl, struct, sys\n"
@@ -45,38 +48,16 @@ class PowerLossOnExt4Test {
     void mountNewFileSystem() throws Exception {
         image = root.resolve("image");
         mounted = Files.createDirectory(root.resolve("mounted"));
-        run("truncate", "-s", "64M", image.toString());
-        needs("mkfs.ext4", "-q", image.toString());
-        needs("mount", "-o", "loop", image.toString(), mounted.toString());
+        Program.of("truncate", "-s", "64M", image.toString()).succeed();
+        Program.of("mkfs.ext4", "-q", image.toString()).succeed();
+        Program.of("mount", "-o", "loop", image.toString(), mounted.toString()).succeed();
         isMounted = true;
-        needs("python3", "-c", "import fcntl");
     }
 
     @AfterEach
     void unmount() throws Exception {
         if (isMounted) {
-            run("umount", mounted.toString());
-        }
-    }
-
-    private static void needs(String... command) throws Exception {
-        String problem = run(command);
-        assumeTrue(
-                problem.isEmpty(),
-                () -> "this machine does not permit a file system on a loop device: " + String.join(" ", command) + ": "
-                        + problem);
-    }
-
-    /** What is wrong; empty if nothing is. */
-    private static String run(String... command) throws InterruptedException {
-        try {
-            Process process =
-                    new ProcessBuilder(command).redirectErrorStream(true).start();
-            process.getOutputStream().close();
-            String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-            return process.waitFor(30, TimeUnit.SECONDS) && process.exitValue() == 0 ? "" : "failed: " + said;
-        } catch (IOException e) {
-            return String.valueOf(e.getMessage());
+            Program.of("umount", mounted.toString()).succeed();
         }
     }
 
@@ -85,27 +66,22 @@ class PowerLossOnExt4Test {
      * noted where they are, and did not. Where power is really lost nobody is told anything any more.
      */
     private long powerIsLost(AtomicLong forced) throws Exception {
-        Process process = new ProcessBuilder("python3", "-c", SHUT_DOWN, mounted.toString())
-                .redirectErrorStream(true)
-                .start();
-        try (BufferedReader said = process.inputReader();
-                Writer word = process.outputWriter()) {
-            assertThat(said.readLine()).isEmpty();
+        try (Child shutDown =
+                Program.of("python3", "-c", SHUT_DOWN, mounted.toString()).start()) {
+            assertThat(shutDown.nextLine()).isEmpty();
             long last = forced.get();
-            word.write('\n');
-            word.flush();
-            assertThat(said.lines()).isEmpty();
+            shutDown.writeLine("");
+            assertThat(shutDown.awaitExit()).as("%s", shutDown).isZero();
             return last;
         }
     }
 
     /** What is on the device then is mounted from a copy: the file system that was shut down lives on if a process elsewhere has a mount namespace with it. */
     private void powerComesBack() throws Exception {
-        assertThat(run("umount", mounted.toString())).isEmpty();
+        Program.of("umount", mounted.toString()).succeed();
         isMounted = false;
         Path copy = Files.copy(image, root.resolve("image-afterwards"));
-        assertThat(run("mount", "-o", "loop", copy.toString(), mounted.toString()))
-                .isEmpty();
+        Program.of("mount", "-o", "loop", copy.toString(), mounted.toString()).succeed();
         isMounted = true;
     }
 
@@ -115,10 +91,7 @@ class PowerLossOnExt4Test {
         try (SegmentedLog log = LogFixture.open(mounted.resolve("log"), disk)) {
             log.sparse(sparse);
             CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> write(log, forced));
-            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-            while (forced.get() < 300 && !writer.isDone() && System.nanoTime() < deadline) {
-                Thread.sleep(1);
-            }
+            Await.until("300 entries are durable", () -> forced.get() >= 300 || writer.isDone());
             assertThat(forced.get()).isGreaterThanOrEqualTo(300);
             long promised = powerIsLost(forced);
             writer.get(30, TimeUnit.SECONDS);
@@ -142,6 +115,14 @@ class PowerLossOnExt4Test {
     @Test
     void shouldHoldEverythingForcedWhenPowerIsLost() throws Exception {
         shouldHoldEverythingForced(Disk.REAL, false);
+    }
+
+    /** Without this, the tests with the real disk could silently use the page cache. */
+    @Test
+    void shouldWritePastThePageCache() throws IOException {
+        try (Disk.WritableFile file = Disk.REAL.openForBlocks(mounted.resolve("file"))) {
+            assertThat(file.isDirect()).isTrue();
+        }
     }
 
     /** Each force has to make durable where the blocks are, too. */

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -77,7 +76,7 @@ class ReleasedSegmentsTest {
         Path next = directory
                 .resolve("log")
                 .resolve(Segment.fileName(last / PER_SEGMENT * LogFixture.SMALL.segmentBytes()));
-        Await.until(Duration.ofSeconds(30), next::toString, () -> Files.exists(next));
+        Await.until(next::toString, () -> Files.exists(next));
     }
 
     private Set<Object> files() throws IOException {
@@ -124,8 +123,7 @@ class ReleasedSegmentsTest {
             disk.usableBytes((1L << 30) - 1);
             drop(log, 2 * ROUND);
             Await.until(
-                    Duration.ofSeconds(30),
-                    () -> "the present segment and the next one only",
+                    "the present segment and the next one only",
                     () -> segments(directory).size() == 2);
         }
     }

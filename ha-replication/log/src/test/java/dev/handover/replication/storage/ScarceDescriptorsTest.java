@@ -3,19 +3,20 @@ package dev.handover.replication.storage;
 import static dev.handover.replication.storage.LogFixture.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.handover.Tier;
+import dev.handover.harness.Program;
 import dev.handover.io.IoErrors;
 import java.io.FileInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,8 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A process that has no file descriptor left for a while. */
 @Timeout(120)
 class ScarceDescriptorsTest {
-    private static final Path SHELL = Path.of("/bin/sh");
-
     @TempDir
     Path directory;
 
@@ -60,23 +59,13 @@ class ScarceDescriptorsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldGoOnWhenThereAreDescriptorsAgain() throws Exception {
-        assumeTrue(Files.isExecutable(SHELL), "needs a shell, to limit the descriptors of a process");
-        Process child = new ProcessBuilder(
-                        SHELL.toString(),
-                        "-c",
-                        "ulimit -n 150; exec \"$@\"",
-                        "sh",
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Writer.class.getName(),
-                        directory.toString())
-                .redirectErrorStream(true)
-                .start();
-        String said = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(child.waitFor(20, TimeUnit.SECONDS)).isTrue();
-        assertThat(said)
+        String output = Program.java(Writer.class)
+                .with(directory.toString())
+                .under(List.of("sh", "-c", "ulimit -n 150; exec \"$@\"", "sh"))
+                .succeed();
+        assertThat(output)
                 .contains("none left", "written 40", "cannot be opened now and is tried again", "ulimit -n")
                 .contains("this process may have 150 open");
     }

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 class SegmentAllocatorTest {
     private static final int SMALL = 16 << 10;
     private static final int LARGE = 256 << 10;
-    private static final Duration LIMIT = Duration.ofSeconds(30);
 
     @TempDir
     Path directory;
@@ -70,7 +69,7 @@ class SegmentAllocatorTest {
             allocator.sparse(true);
             allocator.prepare(current);
             Path next = directory.resolve(Segment.fileName(current.end()));
-            Await.until(LIMIT, () -> "the next segment", () -> Files.exists(next));
+            Await.until("the next segment", () -> Files.exists(next));
             assertThat(writes).containsExactly(Block.SIZE, Block.SIZE);
             Segment sparse = Segment.open(Disk.REAL, next, logId);
             assertThat(sparse.sparse()).isTrue();
@@ -79,7 +78,7 @@ class SegmentAllocatorTest {
             assertThat(allocator.hasRoomBehind(current)).as("not asked for").isFalse();
 
             allocator.sparse(false);
-            Await.until(LIMIT, () -> "one with its room", () -> allocator.hasRoomBehind(current));
+            Await.until("one with its room", () -> allocator.hasRoomBehind(current));
             Segment whole = allocator.take(current.end(), 100);
             assertThat(whole.sparse()).isFalse();
             assertThat(Segment.open(Disk.REAL, next, logId)).isEqualTo(whole);
@@ -153,7 +152,6 @@ class SegmentAllocatorTest {
 
     private void awaitPausedAfter(int portions) throws Exception {
         Await.until(
-                LIMIT,
                 () -> writes + " and " + makers(),
                 () -> writes.size() == portions
                         && makers().stream().allMatch(maker -> maker.getState() == Thread.State.TIMED_WAITING));
@@ -174,16 +172,16 @@ class SegmentAllocatorTest {
         StorageOptions options = StorageOptions.defaults().withSegmentBytes(1 << 18);
         try (SegmentAllocator allocator = new SegmentAllocator(disk, directory, logId, options)) {
             allocator.prepare(new Segment(directory, 0, 1, false));
-            Await.until(LIMIT, () -> "the first write", () -> disk.waiting() == 1);
+            Await.until("the first write", () -> disk.waiting() == 1);
             disk.room(3 * SMALL);
             disk.letGo();
-            Await.until(LIMIT, () -> "noticed", () -> allocator.problem().isPresent());
+            Await.until("noticed", () -> allocator.problem().isPresent());
             assertThat(allocator.problem().orElseThrow())
                     .contains(directory.toString(), "0 bytes free", "No space left", "free space, and it goes on");
             assertThat(directory).isEmptyDirectory();
 
             disk.room(Long.MAX_VALUE);
-            Await.until(LIMIT, () -> "room again", () -> allocator.problem().isEmpty());
+            Await.until("room again", () -> allocator.problem().isEmpty());
             Segment made = allocator.take(1, 100);
             assertThat(Segment.open(Disk.REAL, made.path(), logId)).isEqualTo(made);
         }

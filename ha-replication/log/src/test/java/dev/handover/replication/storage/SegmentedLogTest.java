@@ -13,6 +13,8 @@ import static dev.handover.replication.storage.LogFixture.segments;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
+import dev.handover.Repetitions;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.RecoveredReplica;
 import java.io.IOException;
@@ -28,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,9 +78,8 @@ class SegmentedLogTest {
         CrashDisk disk = new CrashDisk(new Random(1));
         StorageOptions large = SMALL.withSegmentBytes(1 << 20);
         try (SegmentedLog log = SegmentedLog.open(directory, GROUP, NODE, large, disk, OpeningListener.NONE)) {
-            while (segments(directory).size() < 2) {
-                Thread.onSpinWait(); // the segment made in the background is forced, too
-            }
+            // the segment made in the background is forced, too
+            Await.until("the next segment exists", () -> segments(directory).size() >= 2);
             int before = disk.forces();
             log.append(entries(1, 100, 1, 256));
             log.append(entries(101, 200, 1, 256));
@@ -151,9 +153,7 @@ class SegmentedLogTest {
             Path path = directory.resolve(failing);
             CrashDisk disk = new CrashDisk(new Random(1));
             try (SegmentedLog log = open(path, disk)) {
-                while (segments(path).size() < 2) {
-                    Thread.onSpinWait();
-                }
+                Await.until("the next segment exists", () -> segments(path).size() >= 2);
                 log.append(entries(1, 5, 1, 100));
                 disk.failAfter(0, "Input/output error");
                 assertThatThrownBy(() -> operation(log, failing)).hasMessage("Input/output error");
@@ -198,9 +198,8 @@ class SegmentedLogTest {
             LogFixture.delete(spare); // there is none if the log was closed while it was being made
         }
         try (SegmentedLog log = SegmentedLog.open(directory, GROUP, NODE, reserve, disk, OpeningListener.NONE)) {
-            while (log.spaceProblem().isEmpty()) {
-                Thread.onSpinWait();
-            }
+            Await.until(
+                    "the lack of space is reported", () -> log.spaceProblem().isPresent());
             assertThat(log.spaceProblem().get())
                     .contains(directory.toRealPath().toString(), "20000 bytes free", "10000", "free space");
             log.append(entries(1, 10, 1, 1000));
@@ -214,13 +213,10 @@ class SegmentedLogTest {
             long last = log.recovered().lastIndex();
             assertThat(last).isBetween(10L, 20L);
             assertSame(readAll(log, 10), entries(1, 10, 1, 1000));
-            while (log.spaceProblem().isEmpty()) {
-                Thread.onSpinWait();
-            }
+            Await.until(
+                    "the lack of space is reported", () -> log.spaceProblem().isPresent());
             disk.usableBytes(1 << 30); // room was made: no restart is needed
-            while (log.spaceProblem().isPresent()) {
-                Thread.onSpinWait();
-            }
+            Await.until("the free space is noticed", () -> log.spaceProblem().isEmpty());
             log.append(entries(last + 1, last + 30, 1, 1000));
             log.force();
         }
@@ -276,6 +272,7 @@ class SegmentedLogTest {
     }
 
     @Test
+    @Tag(Repetitions.TAG)
     void shouldReadWhileItIsWrittenAndCutAndReadersAreInterrupted() throws Exception {
         AtomicBoolean stop = new AtomicBoolean();
         AtomicLong published = new AtomicLong();
@@ -316,7 +313,7 @@ class SegmentedLogTest {
     }
 
     private static void read(SegmentedLog log, AtomicBoolean stop, AtomicLong published, AtomicLong reads) {
-        Random random = new Random();
+        Random random = new Random(Repetitions.seed());
         while (!stop.get()) {
             long last = published.get();
             if (last == 0) {

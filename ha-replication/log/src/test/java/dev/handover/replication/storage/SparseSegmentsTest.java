@@ -14,7 +14,6 @@ import dev.handover.Await;
 import dev.handover.replication.protocol.LogEntry;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -97,7 +96,7 @@ class SparseSegmentsTest {
     void shouldGoOnWhereThereIsRoomInAdvanceOnceItIsForcedForItself() throws Exception {
         log.seal();
         int before = all.size();
-        Await.until(Duration.ofSeconds(30), () -> all.size() + " entries", () -> {
+        Await.until(() -> all.size() + " entries", () -> {
             append(10);
             log.force();
             return !log.isSparse();

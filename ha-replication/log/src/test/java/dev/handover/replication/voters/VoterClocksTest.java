@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.coordination.VersionedRecord;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -34,16 +33,13 @@ class VoterClocksTest {
             VoterStore other = cluster.start("d");
             other.records().read("x").get(20, TimeUnit.SECONDS); // it knows the voters
             Await.until(
-                    Duration.ofSeconds(20),
-                    () -> "all three vote",
+                    "all three vote",
                     () -> other.voterStatus().orElseThrow().missing().isEmpty());
             assertThat(clock(other)).isCloseTo(System.currentTimeMillis(), within(10_000));
             cluster.stop("a");
             assertThat(clock(other)).isCloseTo(System.currentTimeMillis(), within(10_000));
             cluster.stop("b");
-            Await.until(Duration.ofSeconds(20), () -> "b is missing", () -> !other.voterStatus()
-                    .orElseThrow()
-                    .canDecide());
+            Await.until("b is missing", () -> !other.voterStatus().orElseThrow().canDecide());
             assertThatThrownBy(() -> clock(other))
                     .isInstanceOf(ExecutionException.class)
                     .hasMessageContaining("Most voters are missing");

@@ -8,7 +8,6 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.ConfigurationStoreContract;
 import dev.handover.coordination.RecordStore;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -90,11 +89,10 @@ class VoterStoreTest extends ConfigurationStoreContract {
 
     private static void awaitVoters(VoterStore client, String... names) throws Exception {
         List<NodeId> voters = Stream.of(names).map(NodeId::of).toList();
-        Await.until(
-                Duration.ofSeconds(20), () -> voters + " vote, but " + client.voterStatus(), () -> client.voterStatus()
-                        .filter(status -> status.voters().equals(voters))
-                        .filter(status -> status.missing().isEmpty())
-                        .isPresent());
+        Await.until(() -> voters + " vote, but " + client.voterStatus(), () -> client.voterStatus()
+                .filter(status -> status.voters().equals(voters))
+                .filter(status -> status.missing().isEmpty())
+                .isPresent());
     }
 
     private static byte[] read(VoterStore client) throws Exception {

@@ -7,7 +7,6 @@ import dev.handover.NodeId;
 import dev.handover.coordination.Reachability;
 import dev.handover.replication.register.VoterList;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 class VoterWatchTest {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
 
     @Test
     void shouldNoticeASettingThatDiffersFromTheListInForce() {
@@ -45,16 +43,15 @@ class VoterWatchTest {
         try (VoterCluster cluster = new VoterCluster(directory, "a=h:1,b=h:2,c=h:3")) {
             AtomicReference<Reachability> seen = new AtomicReference<>(new Reachability(true, ""));
             cluster.start("a").watchReachability(seen::set);
-            Await.until(LIMIT, () -> "both are away: " + seen, () -> seen.get()
-                    .detail()
-                    .contains("voter b: not connected; voter c: not connected"));
+            Await.until(
+                    () -> "both are away: " + seen,
+                    () -> seen.get().detail().contains("voter b: not connected; voter c: not connected"));
             cluster.start("b");
             Await.until(
-                    LIMIT,
                     () -> "only c is away: " + seen,
                     () -> !seen.get().reachable() && !seen.get().detail().contains("voter b: not connected"));
             cluster.start("c");
-            Await.until(LIMIT, () -> "all answer: " + seen, () -> seen.get().reachable());
+            Await.until(() -> "all answer: " + seen, () -> seen.get().reachable());
         }
     }
 }

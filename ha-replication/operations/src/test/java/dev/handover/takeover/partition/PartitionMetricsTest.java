@@ -2,6 +2,7 @@ package dev.handover.takeover.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.BalanceStep;
 import dev.handover.metrics.PartitionMetrics;
@@ -42,9 +43,9 @@ class PartitionMetricsTest {
             instances.start("b");
             instances.awaitLoad(Map.of("a", 6, "b", 6));
             instances.awaitSettled();
-            instances.await("six are told", () -> count(told, BalanceStep.MOVED) >= 6);
-            instances.await(
-                    "settled again",
+            Await.until(instances.withLoad("six are told"), () -> count(told, BalanceStep.MOVED) >= 6);
+            Await.until(
+                    instances.withLoad("settled again"),
                     () -> told.get(told.size() - 1).step() == BalanceStep.SETTLED && gauge(registry, "settled") == 1);
             assertThat(told)
                     .anyMatch(event -> event.step() == BalanceStep.SPREADING
@@ -55,10 +56,10 @@ class PartitionMetricsTest {
             assertThat(moves(registry, "moved")).isEqualTo(count(told, BalanceStep.MOVED));
             assertThat(moves(registry, "refused")).isEqualTo(count(told, BalanceStep.NOT_MOVED));
             instances.kill("b");
-            instances.await("it is awaited", () -> gauge(registry, "awaited") == 1);
+            Await.until(instances.withLoad("it is awaited"), () -> gauge(registry, "awaited") == 1);
             assertThat(gauge(registry, "settled")).isZero();
             a.partitions().drain(TestInstances.LIMIT);
-            instances.await("it drains", () -> gauge(registry, "draining") == 1);
+            Await.until(instances.withLoad("it drains"), () -> gauge(registry, "draining") == 1);
         }
         assertThat(registry.getMeters()).isEmpty();
     }

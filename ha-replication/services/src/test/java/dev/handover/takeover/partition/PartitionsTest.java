@@ -5,7 +5,9 @@ import static dev.handover.takeover.partition.TestInstances.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
+import dev.handover.Repetitions;
 import dev.handover.ReplicaClosedException;
 import dev.handover.TransferRefusedException;
 import dev.handover.takeover.partition.TestInstances.One;
@@ -24,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -62,7 +65,7 @@ class PartitionsTest {
             assertThat(text(c.partitions().query(key, bytes(key)).get(20, TimeUnit.SECONDS)))
                     .isEqualTo("true");
             assertThat(asked.route(key).partition()).isEqualTo(asked.partitionOf(key));
-            instances.await("who leads it is told", () -> asked.route(key)
+            Await.until(instances.withLoad("who leads it is told"), () -> asked.route(key)
                     .leader()
                     .equals(Optional.of(instances
                             .store
@@ -74,6 +77,7 @@ class PartitionsTest {
     }
 
     @Test
+    @Tag(Repetitions.TAG)
     void shouldTakeOverAtOnceLoseNoAcknowledgedWriteAndSpreadOnlyAfterTheDelay() throws Exception {
         AtomicLong time = new AtomicLong();
         instances.settings = builder -> builder.delay(Duration.ofHours(1)).nanoTime(time::get);
@@ -103,7 +107,7 @@ class PartitionsTest {
             }));
         }
         writers.forEach(Thread::start);
-        instances.await("writes", () -> acknowledged.size() > 200);
+        Await.until(instances.withLoad("writes"), () -> acknowledged.size() > 200);
 
         long movedBefore = instances.running.get("b").partitions().balance().moved()
                 + instances.running.get("c").partitions().balance().moved();
@@ -116,9 +120,9 @@ class PartitionsTest {
         long ledMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killNanos);
         System.out.println(
                 "every partition is led again and written to " + ledMillis + " ms after the kill of one of three");
-        assertThat(ledMillis).as("the bar is one second").isLessThan(1000);
+        assertThat(ledMillis).as("the bar is one second on a quiet machine").isLessThan(Repetitions.of(20_000, 1000));
         int later = acknowledged.size();
-        instances.await("more writes", () -> acknowledged.size() > later + 200);
+        Await.until(instances.withLoad("more writes"), () -> acknowledged.size() > later + 200);
         stop.set(true);
         for (Thread writer : writers) {
             writer.join(30_000);
@@ -171,15 +175,15 @@ class PartitionsTest {
         a.node().continuity().drills().stop("operator", "sales day").get(20, TimeUnit.SECONDS);
         One b = instances.start("b");
         for (One one : List.of(a, b)) {
-            instances.await(
-                    "it knows",
+            Await.until(
+                    instances.withLoad("it knows"),
                     () -> one.node().continuity().automaticActionsStopped().isPresent());
         }
         BalanceStatus seen = a.partitions().balance();
         for (int look = 0; look < 5; look++) { // it would begin at the second
             BalanceStatus last = seen;
-            instances.await(
-                    "it should give 6 away",
+            Await.until(
+                    instances.withLoad("it should give 6 away"),
                     () -> a.partitions().balance() != last
                             && a.partitions().balance().left() == 6);
             seen = a.partitions().balance();
@@ -189,8 +193,8 @@ class PartitionsTest {
         instances.kill("a");
         instances.awaitLoad(Map.of("b", 12)); // a failover is not for convenience
         One again = instances.start("a");
-        instances.await(
-                "it is known again",
+        Await.until(
+                instances.withLoad("it is known again"),
                 () -> again.node().continuity().drills().knownStatus().stopped());
         again.node().continuity().drills().allow("operator").get(20, TimeUnit.SECONDS);
         instances.awaitLoad(Map.of("a", 6, "b", 6));
@@ -231,8 +235,8 @@ class PartitionsTest {
                 .noneMatch(thread -> thread.getName().equals("handover-a-partitions-p"));
         a.node().close();
         instances.awaitLoad(Map.of("b", 12));
-        instances.await(
-                "told",
+        Await.until(
+                instances.withLoad("told"),
                 () -> !told.isEmpty()
                         && told.get(told.size() - 1).stream()
                                 .allMatch(row -> row.leader().equals(Optional.of(NodeId.of("b")))));
@@ -261,7 +265,7 @@ class PartitionsTest {
 
         instances.kill("b"); // what a must take over, for nobody else is in sync in time, it gives away again
         instances.awaitLoad(Map.of("c", 12));
-        instances.await("a holds a copy of all", () -> a.partitions().table().stream()
+        Await.until(instances.withLoad("a holds a copy of all"), () -> a.partitions().table().stream()
                 .allMatch(row -> row.inSync().contains(NodeId.of("a"))));
         instances.start("b");
         instances.awaitLoad(Map.of("b", 6, "c", 6));

@@ -3,6 +3,7 @@ package dev.handover.takeover.partition;
 import static dev.handover.takeover.partition.TestInstances.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.HaNode;
@@ -34,7 +35,7 @@ class SlowInstanceTest {
             });
             slow.groups().forEach(group -> instances.nodes.slowSyncs(group, NodeId.of("a"), Duration.ofMillis(60)));
 
-            instances.await("b and c share the partitions", () -> {
+            Await.until(instances.withLoad("b and c share the partitions"), () -> {
                 b.partitions().submit("key", bytes("x")).get(20, TimeUnit.SECONDS);
                 return instances.load().equals(Map.of("b", 6, "c", 6));
             });

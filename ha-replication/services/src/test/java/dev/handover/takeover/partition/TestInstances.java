@@ -1,5 +1,6 @@
 package dev.handover.takeover.partition;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.event.HaEvent;
@@ -16,10 +17,10 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Instances of a service with partitions, in one JVM, over memory only. */
 final class TestInstances implements AutoCloseable {
@@ -119,11 +120,11 @@ final class TestInstances implements AutoCloseable {
     }
 
     void awaitLoad(Map<String, Integer> wanted) throws Exception {
-        await("load " + wanted, () -> load().equals(wanted));
+        Await.until(withLoad("load " + wanted), () -> load().equals(wanted));
     }
 
     void awaitSettled() throws Exception {
-        await("everybody has settled", () -> running.values().stream()
+        Await.until(withLoad("everybody has settled"), () -> running.values().stream()
                 .allMatch(one -> one.partitions().balance().settled()));
     }
 
@@ -134,14 +135,12 @@ final class TestInstances implements AutoCloseable {
         one.partitions().close();
     }
 
-    void await(String what, Callable<Boolean> condition) throws Exception {
-        TestNodes.await(
-                LIMIT,
-                () -> what + "; load " + load() + ", balances "
-                        + running.values().stream()
-                                .map(one -> one.partitions().balance())
-                                .toList(),
-                condition);
+    /** Returns the description of a wait, with the load and the balances at the time of its failure. */
+    Supplier<String> withLoad(String what) {
+        return () -> what + "; load " + load() + ", balances "
+                + running.values().stream()
+                        .map(one -> one.partitions().balance())
+                        .toList();
     }
 
     @Override
