@@ -1,14 +1,17 @@
 package dev.handover.examples.kv;
 
+import dev.handover.Await;
 import dev.handover.FreePort;
+import dev.handover.ProjectFiles;
 import dev.handover.election.zookeeper.DevelopmentZooKeeper;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.CodeSource;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,30 +24,33 @@ import java.util.stream.Collectors;
  * try (KvCluster cluster = KvCluster.in(directory).nodes(3).start()) {
  *     KvNode leader = cluster.leader();
  *     leader.kill();
- *     KvNode next = cluster.awaitOtherLeader(leader, Duration.ofSeconds(5));
+ *     KvNode next = cluster.awaitOtherLeader(leader);
  *     leader.start();
- *     cluster.awaitInSync(3, Duration.ofSeconds(30));
+ *     cluster.awaitInSync(3);
  * }
  * }</pre>
  *
- * <p>The runnable jar is looked for beside the classes of kv-server, or where the system property {@code kv.jar} says; so these tests run after {@code package}.
+ * <p>The runnable jar is looked for in {@code examples/kv-server/target}, or where the system property {@code kv.jar} says; so these tests run after {@code package}.
  * Logs of all processes are in the directory.
  */
 public final class KvCluster implements AutoCloseable {
-    private static final Duration START = Duration.ofSeconds(60);
-    private static final long POLL_MILLIS = 50; // all nodes are asked, by new connections
 
     private final Builder options;
     private final List<KvNode> nodes = new ArrayList<>();
     private final int zooKeeperPort;
-    private JavaProcess zooKeeper;
+    private Child zooKeeper;
 
     private KvCluster(Builder options) {
         this.options = options;
-        this.zooKeeperPort = freePort();
+        this.zooKeeperPort = FreePort.next();
         for (int i = 0; i < options.nodes; i++) {
-            nodes.add(
-                    new KvNode(this, String.valueOf((char) ('a' + i)), freePort(), freePort(), freePort(), freePort()));
+            nodes.add(new KvNode(
+                    this,
+                    String.valueOf((char) ('a' + i)),
+                    FreePort.next(),
+                    FreePort.next(),
+                    FreePort.next(),
+                    FreePort.next()));
         }
     }
 
@@ -56,7 +62,9 @@ public final class KvCluster implements AutoCloseable {
     /** The runnable jar. */
     public static Path jar() {
         String property = System.getProperty("kv.jar");
-        Path jar = property != null ? Path.of(property) : location(KvMain.class).resolveSibling("kv-server.jar");
+        Path jar = property != null
+                ? Path.of(property)
+                : ProjectFiles.ROOT.resolve("examples/kv-server/target/kv-server.jar");
         if (!Files.isRegularFile(jar)) {
             throw new AssertionError(jar + " is missing: run 'mvn package' before, or set -Dkv.jar");
         }
@@ -97,52 +105,44 @@ public final class KvCluster implements AutoCloseable {
     }
 
     /** ZooKeeper's process, to be killed, paused and resumed. With {@link Builder#embeddedZooKeeper} or voters there is none. */
-    public JavaProcess zooKeeper() {
+    public Child zooKeeper() {
         return zooKeeper;
     }
 
     /** Starts ZooKeeper again after it was killed, on its old port and data. */
     public void startZooKeeper() throws IOException {
-        List<String> arguments = List.of(
-                "-Xmx128m",
-                "-XX:TieredStopAtLevel=1",
-                SharedClasses.option(jar()),
-                "-cp",
-                jar().toString(),
-                DevelopmentZooKeeper.class.getName(),
-                directory().resolve("zookeeper").toString(),
-                connectString());
-        zooKeeper = JavaProcess.start("zookeeper", directory().resolve("zookeeper.log"), arguments);
-        zooKeeper.awaitReady(START);
+        zooKeeper = Program.of(Program.JAVA, "-Xmx128m", "-XX:TieredStopAtLevel=1", SharedClasses.option(jar()))
+                .with("-cp", jar().toString(), DevelopmentZooKeeper.class.getName())
+                .with(directory().resolve("zookeeper").toString(), connectString())
+                .errorsTo(directory().resolve("zookeeper.log"))
+                .start();
+        awaitReady(zooKeeper);
+    }
+
+    /** Returns the line that a kv-server or its ZooKeeper prints when it serves. */
+    public static String awaitReady(Child server) {
+        return server.awaitLine("'ready'", line -> line.startsWith("ready"));
     }
 
     /** The node that leads; waits for one. */
     public KvNode leader() {
-        return awaitLeader(START);
-    }
-
-    /** The node that leads and serves; waits for one. */
-    public KvNode awaitLeader(Duration timeout) {
-        return awaitOtherLeader(null, timeout);
+        return awaitOtherLeader(null);
     }
 
     /** A node that leads and serves, another one than that. */
-    public KvNode awaitOtherLeader(KvNode notThis, Duration timeout) {
-        KvNode[] found = {null};
-        Waiting.until("a leader other than " + notThis, timeout, POLL_MILLIS, () -> {
-            for (KvNode node : nodes) {
-                if (node != notThis && node.leads()) {
-                    found[0] = node;
-                }
-            }
-            return found[0] != null;
-        });
-        return found[0];
+    public KvNode awaitOtherLeader(KvNode notThis) {
+        return Await.value(
+                        notThis == null ? "a leader" : "a leader other than " + notThis,
+                        () -> nodes.stream()
+                                .filter(node -> node != notThis && node.leads())
+                                .toList(),
+                        leaders -> !leaders.isEmpty())
+                .get(0);
     }
 
     /** Waits until the leader says that so many replicas are in sync, itself included. */
-    public void awaitInSync(int count, Duration timeout) {
-        Waiting.until(count + " replicas in sync", timeout, POLL_MILLIS, () -> saysInSync(count));
+    public void awaitInSync(int count) {
+        Await.despiteExceptions(count + " replicas in sync", () -> saysInSync(count));
     }
 
     /**
@@ -241,12 +241,7 @@ public final class KvCluster implements AutoCloseable {
         for (KvNode node : nodes) {
             node.awaitReady();
         }
-        awaitInSync(nodes.size(), START);
-    }
-
-    /** See {@link FreePort}. */
-    public static int freePort() {
-        return FreePort.next();
+        awaitInSync(nodes.size());
     }
 
     private static Path location(Class<?> type) {

@@ -2,8 +2,10 @@ package dev.handover.examples.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.examples.kv.store.KvStateMachine;
+import dev.handover.harness.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real processes: what the command line promises, and the plainest failures. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class KvClusterIT {
-    private static final Duration SOON = Duration.ofSeconds(20);
 
     @TempDir
     private Path directory;
@@ -48,26 +49,26 @@ class KvClusterIT {
             tellsWhoLeads(cluster, leader, followers);
 
             leader.kill();
-            KvNode next = cluster.awaitOtherLeader(leader, SOON);
+            KvNode next = cluster.awaitOtherLeader(leader);
             assertThat(next.call("INCR", "n")).isEqualTo(":4");
             for (KvNode node : followers) {
                 assertThat(node.call("GET", "n")).isEqualTo("\"4\"");
             }
-            cluster.awaitInSync(2, SOON);
+            cluster.awaitInSync(2);
             leader.start();
             leader.awaitReady();
-            cluster.awaitInSync(3, SOON);
+            cluster.awaitInSync(3);
             assertThat(leader.call("GET", "n")).isEqualTo("\"4\"");
             try (RawClient local = leader.client()) {
                 assertThat(local.call("READONLY")).isEqualTo("+OK");
-                Waiting.until("the restarted node has applied all", SOON, () -> local.call("GET", "n")
+                Await.despiteExceptions("the restarted node has applied all", () -> local.call("GET", "n")
                         .equals("\"4\""));
             }
         }
     }
 
     private static void tellsWhoLeads(KvCluster cluster, KvNode leader, List<KvNode> followers) throws IOException {
-        Waiting.until("all nodes know each other's addresses", SOON, () -> {
+        Await.despiteExceptions("all nodes know each other's addresses", () -> {
             String role = leader.call("ROLE");
             return followers.stream().allMatch(node -> role.contains("\"" + node.respPort() + "\""));
         });
@@ -79,7 +80,7 @@ class KvClusterIT {
                 .containsEntry("leader", leader.id())
                 .containsEntry("in_sync", "a,b,c");
         for (KvNode node : followers) {
-            Waiting.until(node + " names the leader", SOON, () -> node.call("ROLE")
+            Await.despiteExceptions(node + " names the leader", () -> node.call("ROLE")
                     .startsWith("[\"slave\", \"127.0.0.1\", :" + leader.respPort() + ", \"connected\", :"));
             assertThat(node.info())
                     .containsEntry("role", "slave")
@@ -116,12 +117,12 @@ class KvClusterIT {
                 }
                 return strange;
             });
-            Waiting.until("some writes", SOON, () -> answered.get() > 100 || wrong.isDone());
+            Await.until("some writes", () -> answered.get() > 100 || wrong.isDone());
             leader.kill();
             int atKill = answered.get();
-            Waiting.until("writes go on", SOON, () -> answered.get() > atKill + 100 || wrong.isDone());
+            Await.until("writes go on", () -> answered.get() > atKill + 100 || wrong.isDone());
             enough.set(true);
-            assertThat(wrong.get(20, TimeUnit.SECONDS)).isEmpty();
+            assertThat(Await.get(wrong)).isEmpty();
             assertThat(survivor.call("GET", "n")).isEqualTo("\"" + answered.get() + "\"");
         }
     }
@@ -143,13 +144,13 @@ class KvClusterIT {
                             command -> new Thread(command, "client-" + key).start()));
                 }
             }
-            Waiting.until("some writes", SOON, () -> answered.get() > 300);
+            Await.until("some writes", () -> answered.get() > 300);
             leader.stop();
             int afterStop = answered.get();
-            Waiting.until("writes go on", SOON, () -> answered.get() > afterStop + 300);
+            Await.until("writes go on", () -> answered.get() > afterStop + 300);
             enough.set(true);
             for (CompletableFuture<String> client : clients) {
-                assertThat(client.get(20, TimeUnit.SECONDS)).isEmpty();
+                assertThat(Await.get(client)).isEmpty();
             }
             assertThat(cluster.leader().info()).containsEntry("in_sync_count", "2");
         }
@@ -203,9 +204,8 @@ class KvClusterIT {
                     assertThat(Arrays.equals(reader.bulk(), two)).isTrue();
                 }
             }
-            cluster.awaitInSync(
-                    2,
-                    SOON); // so large a write may take a busy replica longer than the failure time-out; it is back soon
+            // A large write can take a busy replica longer than the failure time-out.
+            cluster.awaitInSync(2);
             leader.kill();
             try (RawClient client = other.client()) {
                 client.send(RawClient.command("GET", "k"));
@@ -213,7 +213,7 @@ class KvClusterIT {
             }
             leader.start();
             leader.awaitReady();
-            cluster.awaitInSync(2, SOON);
+            cluster.awaitInSync(2);
         }
     }
 
@@ -234,14 +234,14 @@ class KvClusterIT {
             long start = System.nanoTime();
             assertThat(leader.stop()).isZero();
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(5));
-            cluster.awaitOtherLeader(leader, SOON);
+            cluster.awaitOtherLeader(leader);
             assertThat(other.call("GET", "k")).isEqualTo("\"v\"");
             assertThat(other.stop()).isZero();
             leader.start();
             other.start();
             leader.awaitReady();
             other.awaitReady();
-            cluster.awaitInSync(2, SOON);
+            cluster.awaitInSync(2);
             assertThat(leader.call("GET", "k")).isEqualTo("\"v\"");
         }
     }
@@ -266,9 +266,9 @@ class KvClusterIT {
     @Test
     void shouldExitWithTwoAndAUsageLineOnWrongOptions() throws IOException {
         Path log = directory.resolve("wrong.log");
-        JavaProcess process = JavaProcess.start(
-                "wrong", log, List.of("-jar", KvCluster.jar().toString(), "--id", "not a name", "--zookeeper", "x:1"));
-        assertThat(process.awaitExit(SOON)).isEqualTo(2);
+        Program server = Program.java("-jar", KvCluster.jar().toString(), "--id", "not a name", "--zookeeper", "x:1");
+
+        assertThat(server.errorsTo(log).run().exitCode()).isEqualTo(2);
         assertThat(Files.readString(log)).contains("--id 'not a name'").contains("usage: java -jar kv-server.jar");
     }
 
@@ -282,18 +282,11 @@ class KvClusterIT {
             KvNode stranger = other.leader();
             assertThat(stranger.stop()).isZero();
             Path log = directory.resolve("stranger.log");
-            JavaProcess process = JavaProcess.start(
-                    "stranger",
-                    log,
-                    List.of(
-                            "-jar", KvCluster.jar().toString(),
-                            "--id", "a",
-                            "--group", "kv",
-                            "--data", node.data().toString(),
-                            "--resp", "127.0.0.1:0",
-                            "--peer", "127.0.0.1:0",
-                            "--zookeeper", other.connectString()));
-            assertThat(process.awaitExit(SOON)).isEqualTo(3);
+            Program server = Program.java("-jar", KvCluster.jar().toString())
+                    .with("--id", "a", "--group", "kv", "--data", node.data().toString())
+                    .with("--resp", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--zookeeper", other.connectString());
+
+            assertThat(server.errorsTo(log).run().exitCode()).isEqualTo(3);
             assertThat(Files.readString(log)).contains("has stopped itself and ends with 3");
         }
     }

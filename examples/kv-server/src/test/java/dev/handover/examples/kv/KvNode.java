@@ -1,9 +1,10 @@
 package dev.handover.examples.kv;
 
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,7 +13,6 @@ import java.util.Map;
 /** One kv-server process of a {@link KvCluster}, on the same ports and data over restarts. Not thread-safe, but for {@link #info} and {@link #client}. */
 public final class KvNode {
     public static final String OPS_TOKEN = "token-of-the-tests";
-    private static final Duration START = Duration.ofSeconds(60);
     private static final int INFO_TIMEOUT_MILLIS = 2000;
 
     private final KvCluster cluster;
@@ -21,7 +21,7 @@ public final class KvNode {
     private final int peerPort;
     private final int opsPort;
     private final int sidePort;
-    private volatile JavaProcess process;
+    private volatile Child process;
 
     KvNode(KvCluster cluster, String id, int respPort, int peerPort, int opsPort, int sidePort) {
         this.cluster = cluster;
@@ -88,16 +88,20 @@ public final class KvNode {
             arguments.addAll(List.of("--ops", host + ":" + opsPort));
             arguments.addAll(List.of("--ops-token", cluster.opsToken().toString()));
         }
-        process = JavaProcess.start(id, log(), cluster.placement().prefix(id), arguments);
+        process = Program.of(Program.JAVA)
+                .with(arguments)
+                .under(cluster.placement().prefix(id))
+                .errorsTo(log())
+                .start();
     }
 
     /** Waits for the {@code ready} line of the process that was started last, and gives it. */
     public String awaitReady() {
-        return process.awaitReady(START);
+        return KvCluster.awaitReady(process);
     }
 
     /** The process that was started last. */
-    public JavaProcess process() {
+    public Child process() {
         return process;
     }
 
@@ -113,7 +117,7 @@ public final class KvNode {
     /** SIGTERM; returns the exit code. */
     public int stop() {
         process.terminate();
-        return process.awaitExit(Duration.ofSeconds(10));
+        return process.awaitExit();
     }
 
     /** A new connection. */

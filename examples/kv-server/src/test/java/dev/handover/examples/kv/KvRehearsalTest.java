@@ -3,21 +3,23 @@ package dev.handover.examples.kv;
 import static dev.handover.examples.kv.LocalServer.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
+import dev.handover.Tier;
+import dev.handover.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code --rehearse yes}, as a process beside a server that archives its group. */
 @Timeout(180)
+@Tag(Tier.SYSTEM)
 class KvRehearsalTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TempDir
     Path directory;
@@ -32,17 +34,13 @@ class KvRehearsalTest {
     }
 
     /** Gives the exit code. */
-    private int rehearse(KvServer server, Path log) throws IOException {
-        List<String> arguments = new ArrayList<>(List.of(
-                "-Dlogback.configurationFile=logback.xml", // that of the jar, which writes to stderr
-                "-cp",
-                System.getProperty("java.class.path"),
-                KvMain.class.getName()));
+    private int rehearse(KvServer server, Path log) {
         String zooKeeper = "127.0.0.1:" + address(server, "zookeeper").getPort();
-        arguments.addAll(options("b", zooKeeper, archive, "--rehearse", "yes"));
-        try (JavaProcess process = JavaProcess.start("rehearsal", log, arguments)) {
-            return process.awaitExit(LIMIT);
-        }
+        return Program.java(KvMain.class, "-Dlogback.configurationFile=logback.xml") // writes to stderr
+                .with(options("b", zooKeeper, archive, "--rehearse", "yes"))
+                .errorsTo(log)
+                .run()
+                .exitCode();
     }
 
     private boolean isArchived() throws IOException {
@@ -61,7 +59,7 @@ class KvRehearsalTest {
                 client.timeout(60_000);
                 assertThat(client.call("SET", "greeting", "hello")).isEqualTo("+OK");
             }
-            Waiting.until("something is archived", LIMIT, this::isArchived);
+            Await.despiteExceptions("something is archived", this::isArchived);
             assertThat(rehearse(server, log)).as("see %s", log).isZero();
             assertThat(directory.resolve("data-b")).doesNotExist();
         }

@@ -1,5 +1,6 @@
 package dev.handover.examples.kv;
 
+import dev.handover.harness.Network;
 import java.util.List;
 
 /** Where the processes of a {@link KvCluster} live. */
@@ -21,6 +22,26 @@ public interface Placement {
             return List.of();
         }
     };
+
+    /** Returns a placement with each node on its host of the network, and ZooKeeper at the service address. */
+    static Placement in(Network network) {
+        return new Placement() {
+            @Override
+            public String host(String node) {
+                return network.address(node);
+            }
+
+            @Override
+            public String zooKeeperHost() {
+                return network.serviceAddress();
+            }
+
+            @Override
+            public List<String> prefix(String node) {
+                return network.on(node);
+            }
+        };
+    }
 
     /** The address that a node listens on, and that others and clients reach it by. */
     String host(String node);

@@ -3,9 +3,11 @@ package dev.handover.examples.kv;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.FreePort;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.event.HaEvent;
@@ -19,15 +21,16 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Running nodes while ZooKeeper is stopped, and started again with the data of an old backup. */
 @Timeout(240)
+@Tag(Tier.SYSTEM)
 class RestoredZooKeeperTest {
     private static final GroupId GROUP = GroupId.of("orders");
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -54,29 +57,31 @@ class RestoredZooKeeperTest {
             ReplicatedLog log = join(a);
             zooKeeper.close();
             log.submit(new byte[1]).get(20, SECONDS);
-            await("it is reported as away", () -> count(HaEvent.Coordination.class) == 1);
+            Await.until("it is reported as away", () -> count(HaEvent.Coordination.class) == 1);
             assertThat(a.storeStatus().reachable()).isFalse();
             assertThat(a.storeStatus().detail()).contains("127.0.0.1:" + port);
             copy(data, directory.resolve("old"));
 
             start(data);
-            await("it is back", () -> a.storeStatus().reachable());
+            Await.until("it is back", () -> a.storeStatus().reachable());
             try (HaNode b = node("b")) {
                 join(b);
-                await("a knows it", () -> log.status().configuration().inSync().size() == 2);
+                Await.until(
+                        "a knows it",
+                        () -> log.status().configuration().inSync().size() == 2);
                 zooKeeper.close();
                 copy(data, directory.resolve("newest"));
 
                 start(directory.resolve("old"));
-                await("both have noticed it", () -> List.of(a, b).stream()
+                Await.until("both have noticed it", () -> List.of(a, b).stream()
                         .allMatch(node -> node.storeStatus().rolledBack().contains(GROUP)));
-                await("a reports it", () -> count(HaEvent.StoreRolledBack.class) == 1);
+                Await.until("a reports it", () -> count(HaEvent.StoreRolledBack.class) == 1);
                 log.submit(new byte[1]).get(20, SECONDS);
                 assertThat(log.status().configuration().inSync()).hasSize(2);
 
                 zooKeeper.close();
                 start(directory.resolve("newest"));
-                await("it is over", () -> count(HaEvent.StoreRolledBack.class) == 2);
+                Await.until("it is over", () -> count(HaEvent.StoreRolledBack.class) == 2);
                 log.transferTo(NodeId.of("b")).get(60, SECONDS);
                 log.submit(new byte[1]).get(20, SECONDS);
             }
@@ -116,16 +121,6 @@ class RestoredZooKeeperTest {
             for (Path file : files.toList()) {
                 Files.copy(file, to.resolve(from.relativize(file)));
             }
-        }
-    }
-
-    private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("not within " + LIMIT + ": " + what);
-            }
-            Thread.sleep(20);
         }
     }
 }

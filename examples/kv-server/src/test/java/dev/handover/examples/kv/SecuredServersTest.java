@@ -3,8 +3,11 @@ package dev.handover.examples.kv;
 import static dev.handover.examples.kv.LocalServer.address;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.handover.Await;
+import dev.handover.ProjectFiles;
+import dev.handover.Tier;
+import dev.handover.harness.Program;
 import dev.handover.netty.TlsOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -12,34 +15,27 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two servers that speak TLS with each other, with certificates as docs/security.md has them made. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class SecuredServersTest {
     @TempDir
     Path directory;
 
-    private void makeCertificates() throws Exception {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/openssl")), "openssl is missing: apt-get install openssl");
-        Path output = directory.resolve("output");
-        Process process = new ProcessBuilder(
-                        Path.of("make-certificates").toAbsolutePath().toString(),
-                        directory.toString(),
-                        "a=127.0.0.1,localhost",
-                        "b")
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        assertThat(process.waitFor()).as(Files.readString(output)).isZero();
+    private void makeCertificates() {
+        Path script = ProjectFiles.ROOT.resolve("examples/kv-server/make-certificates");
+        Program.of(script.toString(), directory.toString(), "a=127.0.0.1,localhost", "b")
+                .succeed();
     }
 
     private KvServer server(String id, String zooKeeper) {
@@ -75,7 +71,7 @@ class SecuredServersTest {
                 try (RawClient toB = new RawClient(address(b, "resp"));
                         RawClient toA = new RawClient(address(a, "resp"))) {
                     toB.timeout(60_000);
-                    Waiting.until("a write by b", Duration.ofSeconds(60), () -> toB.call("SET", "greeting", "hello")
+                    Await.despiteExceptions("a write by b", () -> toB.call("SET", "greeting", "hello")
                             .equals("+OK"));
                     assertThat(toA.call("STRLEN", "greeting")).isEqualTo(":5");
                     assertThat(toB.call("INCR", "n")).isEqualTo(":1");

@@ -1,18 +1,18 @@
 package dev.handover.examples.kv;
 
+import dev.handover.FreePort;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.time.Duration;
-import java.util.List;
 
 /**
  * The classes of the runnable jar as a JVM has them in memory (application class-data sharing), in a file beside the jar. A process that begins with them takes a third less processor time to
  * start, and tests start some hundred.
  */
 final class SharedClasses {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private SharedClasses() {}
 
@@ -33,27 +33,15 @@ final class SharedClasses {
     private static void write(Path jar, Path file) throws IOException {
         Path directory = Files.createTempDirectory(jar.getParent(), "shared-classes");
         Path log = directory.resolve("log");
-        List<String> arguments = List.of(
-                "-XX:ArchiveClassesAtExit=" + file,
-                "-XX:TieredStopAtLevel=1",
-                "-jar",
-                jar.toString(),
-                "--id",
-                "a",
-                "--group",
-                "kv",
-                "--data",
-                directory.resolve("a").toString(),
-                "--resp",
-                "127.0.0.1:" + KvCluster.freePort(),
-                "--peer",
-                "127.0.0.1:" + KvCluster.freePort(),
-                "--zookeeper",
-                "embedded:" + KvCluster.freePort());
-        try (JavaProcess server = JavaProcess.start("a", log, arguments)) {
-            server.awaitReady(LIMIT);
+        Program program = Program.of(Program.JAVA, "-XX:ArchiveClassesAtExit=" + file, "-XX:TieredStopAtLevel=1")
+                .with("-jar", jar.toString(), "--id", "a", "--group", "kv")
+                .with("--data", directory.resolve("a").toString())
+                .with("--resp", "127.0.0.1:" + FreePort.next(), "--peer", "127.0.0.1:" + FreePort.next())
+                .with("--zookeeper", "embedded:" + FreePort.next());
+        try (Child server = program.errorsTo(log).start()) {
+            KvCluster.awaitReady(server);
             server.terminate();
-            server.awaitExit(LIMIT);
+            server.awaitExit();
         }
         if (!Files.exists(file)) {
             throw new AssertionError("no " + file + ": " + Files.readString(log));

@@ -5,9 +5,11 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
+import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperAccess;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +70,7 @@ class SharedZooKeeperTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldGoOnWhenAnotherNodeOfTheSameStoreIsClosed() throws Exception {
         ConfigurationStore shared = connect("handover");
         HaNode a = node("a", "shop", shared);
@@ -86,6 +90,7 @@ class SharedZooKeeperTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldKeepWhatItStoresForItsUserAndSayWhichNodeIsRefused() throws Exception {
         Path password = Files.writeString(directory.resolve("password"), "secret");
         Options options = Options.parse(List.of(
@@ -117,11 +122,9 @@ class SharedZooKeeperTest {
                     .build();
             try (HaNode other = node("b", "default", wrongPassword)) {
                 other.join(GROUP, command -> new byte[0]);
-                long deadline = System.nanoTime() + LIMIT.toNanos();
-                while (other.storeStatus().refused().isEmpty()) {
-                    assertThat(System.nanoTime()).as("the refusal is noticed").isLessThan(deadline);
-                    Thread.sleep(20);
-                }
+                Await.until(
+                        "the refusal is noticed",
+                        () -> !other.storeStatus().refused().isEmpty());
                 assertThat(other.storeStatus().refused().get(GROUP)).contains("NOAUTH", "credentials");
             }
         }

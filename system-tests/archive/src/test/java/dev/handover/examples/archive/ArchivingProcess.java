@@ -5,6 +5,7 @@ import dev.handover.NodeId;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStatus;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
+import dev.handover.harness.Child;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.InMemoryNetwork;
@@ -64,7 +65,7 @@ final class ArchivingProcess {
     /** Until it is killed. */
     private static void write(HaNode node, ReplicatedLog log, Numbers numbers) throws Exception {
         NavigableMap<Instant, Long> times = new TreeMap<>();
-        Random random = new Random();
+        Random random = new Random(1);
         byte[] rest = new byte[REST];
         long number = numbers.last();
         while (true) {

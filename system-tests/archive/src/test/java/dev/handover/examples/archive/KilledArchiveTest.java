@@ -3,17 +3,19 @@ package dev.handover.examples.archive;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.FreePort;
 import dev.handover.NodeId;
+import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveVerification;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
-import dev.handover.examples.kv.KvCluster;
-import dev.handover.examples.kv.Waiting;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.InMemoryNetwork;
 import dev.handover.replication.ReplicatedLog;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * archived. {@code -Dhandover.archive.kills=200} for more rounds, {@code -Dseed} for the same moments.
  */
 @Timeout(value = 2, unit = TimeUnit.HOURS)
+@Tag(Tier.SYSTEM)
 class KilledArchiveTest {
     private static final int ROUNDS = Integer.getInteger("handover.archive.kills", 3);
     private static final Duration SOON = Duration.ofSeconds(120);
@@ -40,9 +44,9 @@ class KilledArchiveTest {
     @TempDir
     Path directory;
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Repetitions.seed();
     private final Random random = new Random(seed);
-    private final int port = KvCluster.freePort();
+    private final int port = FreePort.next();
     private EmbeddedZooKeeper zooKeeper;
     private Child store;
     private Child uploader;
@@ -73,35 +77,26 @@ class KilledArchiveTest {
         }
     }
 
-    private Child start(Class<?> program, String... arguments) throws IOException {
-        return Child.start(List.of(), directory.resolve("log"), program, arguments);
+    private Child start(Class<?> program, String... arguments) {
+        return Program.java(program, "-Xmx256m")
+                .with(arguments)
+                .errorsTo(directory.resolve("log"))
+                .limit(SOON)
+                .start();
     }
 
-    private void startStore() throws IOException {
+    private void startStore() {
         store = start(StoreProcess.class, directory.resolve("archive").toString(), Integer.toString(port));
-        await("the store is ready", store, () -> store.hasSaid("ready"));
+        store.awaitLine("ready");
     }
 
-    private void startUploader() throws IOException {
+    private void startUploader() {
         uploader = start(
                 ArchivingProcess.class,
                 directory.resolve("a").toString(),
                 zooKeeper.connectString(),
                 Integer.toString(port));
-        await("the node is ready", uploader, () -> uploader.hasSaid("ready"));
-    }
-
-    private interface Condition {
-        boolean holds() throws Exception;
-    }
-
-    private void await(String what, Child child, Condition condition) throws IOException {
-        Waiting.until(what, SOON, () -> {
-            if (!child.isAlive()) {
-                throw new AssertionError("its process has ended: " + Files.readString(directory.resolve("log")));
-            }
-            return condition.holds();
-        });
+        uploader.awaitLine("ready");
     }
 
     private void pause(int atMostMillis) {
@@ -111,8 +106,11 @@ class KilledArchiveTest {
     @Test
     void shouldRestoreWhatWasShownWhateverIsKilled() throws Exception {
         for (int round = 0; round < ROUNDS; round++) {
-            long before = Math.max(archived, uploader.said("archived"));
-            await("more is archived", uploader, () -> uploader.said("archived") > before);
+            long before = Math.max(archived, Reported.by(uploader, "archived"));
+            uploader.awaitLine(
+                    "more archived than " + before,
+                    line -> line.startsWith("archived ")
+                            && Long.parseLong(line.substring("archived ".length())) > before);
             pause(500);
             String victim = List.of("uploader", "store", "restore").get(round % 3);
             Path target = directory.resolve("restored");
@@ -152,8 +150,8 @@ class KilledArchiveTest {
     }
 
     private void note() {
-        acknowledged = Math.max(acknowledged, uploader.said("acknowledged"));
-        archived = Math.max(archived, uploader.said("archived"));
+        acknowledged = Math.max(acknowledged, Reported.by(uploader, "acknowledged"));
+        archived = Math.max(archived, Reported.by(uploader, "archived"));
     }
 
     private void killRestore(Path target, String cluster) throws Exception {
@@ -163,7 +161,7 @@ class KilledArchiveTest {
                 zooKeeper.connectString(),
                 cluster,
                 Integer.toString(port))) {
-            Waiting.until("it restores", SOON, () -> restore.hasSaid("ready"));
+            restore.awaitLine("ready");
             pause(1_000);
         }
     }

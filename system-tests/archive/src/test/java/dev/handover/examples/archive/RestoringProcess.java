@@ -3,6 +3,7 @@ package dev.handover.examples.archive;
 import dev.handover.archive.Restore;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
+import dev.handover.harness.Child;
 import java.nio.file.Path;
 import java.util.List;
 

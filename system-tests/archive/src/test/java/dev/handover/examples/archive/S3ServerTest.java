@@ -2,17 +2,17 @@ package dev.handover.examples.archive;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.ArchiveStores;
 import dev.handover.archive.ArchiveVerification;
 import dev.handover.archive.Restore;
-import dev.handover.examples.kv.Waiting;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.InMemoryConfigurationStore;
@@ -26,8 +26,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,27 +37,28 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The archive in a real S3 server. {@code -Dhandover.test.s3=s3://bucket/folder?endpoint=…} names another one. */
 @Timeout(600)
+@Tag(Tier.SYSTEM)
 class S3ServerTest {
     private static final GroupId GROUP = GroupId.of("orders");
     private static final Duration LONG = Duration.ofSeconds(60);
 
-    private static S3Server server;
+    private S3Server server;
 
     @TempDir
-    static Path bucket;
+    Path bucket;
 
     @TempDir
     Path directory;
 
-    @BeforeAll
-    static void start() throws Exception {
+    @BeforeEach
+    void start() throws Exception {
         if (other() == null) {
             server = S3Server.start(bucket);
         }
     }
 
-    @AfterAll
-    static void stop() {
+    @AfterEach
+    void stop() {
         if (server != null) {
             server.close();
         }
@@ -66,7 +68,7 @@ class S3ServerTest {
         return System.getProperty("handover.test.s3");
     }
 
-    private static ArchiveStore open(String folder) throws IOException {
+    private ArchiveStore open(String folder) throws IOException {
         return ArchiveStores.open(
                 server == null ? other().replaceFirst("/*(\\?|$)", "/" + folder + "$1") : server.location(folder));
     }
@@ -119,14 +121,16 @@ class S3ServerTest {
 
     @Test
     void shouldArchiveToAServerThatCannotListUploads() throws Exception {
-        assumeTrue(server != null, "only S3Proxy can be told to refuse it");
+        if (server == null) { // only S3Proxy can be made to refuse it
+            server = S3Server.start(bucket);
+        }
         server.refuseToListUploads();
         try (InMemoryNetwork network = new InMemoryNetwork();
                 InMemoryConfigurationStore configurations = new InMemoryConfigurationStore();
                 HaNode node = node(configurations, network, directory, "unlisted")) {
             ReplicatedLog log = join(node, new ArrayList<>());
             submit(log, 10);
-            Waiting.until("the node asked for unfinished uploads", LONG, () -> server.refusals() > 0);
+            Await.until("the node asked for unfinished uploads", () -> server.refusals() > 0);
             submit(log, 10);
             awaitArchived(node, log);
         }
@@ -140,14 +144,12 @@ class S3ServerTest {
 
     private static void awaitArchived(HaNode node, ReplicatedLog log) throws Exception {
         long last = log.status().commitIndex();
-        Waiting.until(
+        Await.despiteExceptions(
                 "everything is archived",
-                LONG,
                 () -> node.archiveStatus(GROUP).orElseThrow().archivedIndex() >= last);
     }
 
-    private static HaNode node(
-            InMemoryConfigurationStore configurations, InMemoryNetwork network, Path data, String folder)
+    private HaNode node(InMemoryConfigurationStore configurations, InMemoryNetwork network, Path data, String folder)
             throws IOException {
         return HaNode.builder(NodeId.of("a"))
                 .configurationStore(configurations.connect())

@@ -3,6 +3,7 @@ package dev.handover.examples.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Tier;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.s3.S3ArchiveStore;
 import java.io.ByteArrayInputStream;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +35,7 @@ import software.amazon.awssdk.services.s3.model.MultipartUpload;
 
 /** What killed processes leave in a real S3 server: multipart uploads that were begun and never finished. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class S3UploadsTest {
     private static final String FOLDER = "backup/";
     private static final Duration WEEK = Duration.ofDays(7);

@@ -2,7 +2,9 @@ package dev.handover.examples.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.examples.kv.Waiting;
+import dev.handover.Await;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,19 +28,19 @@ class SecondPlaceIT {
     }
 
     private static void awaitArchived(Child client) {
-        long before = client.said("acknowledged");
-        Waiting.until("what was acknowledged is archived", Site.SOON, () -> client.said("archived") > before);
+        long before = Reported.by(client, "acknowledged");
+        Await.until("what was acknowledged is archived", Site.SOON, () -> Reported.by(client, "archived") > before);
     }
 
     @Test
     void shouldServeInASecondPlaceAndGoBack() throws Exception {
-        try (Site first = Site.build("a", directory.resolve("first"));
-                Site second = Site.build("b", directory.resolve("second"))) {
+        try (Site first = new Site(directory.resolve("first"));
+                Site second = new Site(directory.resolve("second"))) {
             first.startZooKeeper();
             second.startZooKeeper();
             first.start(archive("first"), Site.NODES);
             Child client = first.startClient();
-            Waiting.until("the client writes", Site.SOON, () -> client.said("acknowledged") > 0);
+            Await.until("the client writes", Site.SOON, () -> Reported.by(client, "acknowledged") > 0);
             awaitArchived(client);
 
             first.lose();
@@ -46,16 +48,16 @@ class SecondPlaceIT {
             Child other = second.startClient();
             restore(second, archive("first"), "");
             second.start(archive("second"), List.of("a"));
-            Waiting.until("the second place serves", Site.SOON, () -> other.said("acknowledged") > 0);
+            Await.until("the second place serves", Site.SOON, () -> Reported.by(other, "acknowledged") > 0);
             report("served in the second place after", System.nanoTime() - lostNanos);
             assertFound(client, other);
             second.start(archive("second"), List.of("b")); // with an empty directory
             awaitArchived(other);
 
             other.kill();
-            long last = other.said("acknowledged");
+            long last = Reported.by(other, "acknowledged");
             Child reader = second.startClient(SiteClient.READ_ONLY);
-            Waiting.until("the last write is archived", Site.SOON, () -> reader.said("archived") >= last);
+            Await.until("the last write is archived", Site.SOON, () -> Reported.by(reader, "archived") >= last);
             second.stopServers();
             first.startZooKeeper(); // which knows the lost nodes
             String listed = first.admin("", "archive", "list", "--store", archive("second"))
@@ -64,26 +66,26 @@ class SecondPlaceIT {
             restore(first, archive("second"), "kv\n", "--lineage", lineage);
             first.start(archive("first"), List.of("a"));
             Child again = first.startClient();
-            Waiting.until("the first place serves", Site.SOON, () -> again.said("acknowledged") > 0);
-            assertThat(again.said("found")).isGreaterThanOrEqualTo(last);
+            Await.until("the first place serves", Site.SOON, () -> Reported.by(again, "acknowledged") > 0);
+            assertThat(Reported.by(again, "found")).isGreaterThanOrEqualTo(last);
         }
     }
 
     private static void assertFound(Child before, Child after) {
-        report("lost are the last", 1_000_000 * (before.said("acknowledged") - after.said("found")));
-        assertThat(after.said("found"))
+        report("lost are the last", 1_000_000 * (Reported.by(before, "acknowledged") - Reported.by(after, "found")));
+        assertThat(Reported.by(after, "found"))
                 .as("what was restored")
-                .isGreaterThanOrEqualTo(before.said("archived"))
-                .isLessThan(after.said("acknowledged"));
+                .isGreaterThanOrEqualTo(Reported.by(before, "archived"))
+                .isLessThan(Reported.by(after, "acknowledged"));
     }
 
     /** A lost node stays announced until its session has expired, and until then the restore is refused. */
     private static void restore(Site site, String archive, String typed, String... more) throws Exception {
         List<String> command = new ArrayList<>(List.of("archive", "restore", "--store", archive, "--group", "kv"));
-        command.addAll(List.of("--node", "a", "--to", site.data("a").toString(), "--zookeeper", Site.ZOOKEEPER));
+        command.addAll(List.of("--node", "a", "--to", site.data("a").toString(), "--zookeeper", site.zooKeeper()));
         command.addAll(List.of(more));
-        Waiting.until("the group is restored", Site.SOON, () -> {
-            Site.Answer answer = site.admin(typed, command.toArray(String[]::new));
+        Await.until("the group is restored", Site.SOON, () -> {
+            Program.Result answer = site.admin(typed, command.toArray(String[]::new));
             if (!answer.output().contains("stays announced")) {
                 assertThat(answer.exitCode()).as(answer.output()).isZero();
             }

@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.FreePort;
 import dev.handover.ProjectFiles;
+import dev.handover.harness.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -31,25 +32,17 @@ class SecondSitePageIT {
         for (String port : List.of(":7101", ":7201", "6401", "6501")) {
             script = script.replaceAll(port + "\\b", (port.startsWith(":") ? ":" : "") + FreePort.next());
         }
-        Files.createSymbolicLink(
-                directory.resolve("examples"),
-                ProjectFiles.ROOT.resolve("examples").toAbsolutePath());
-        Path output = directory.resolve("output");
-        ProcessBuilder builder = new ProcessBuilder("bash", "-c", script)
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile());
-        builder.environment().put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
-        Process shell = builder.start();
-        try {
-            boolean hasEnded = shell.waitFor(180, TimeUnit.SECONDS);
-            assertThat(hasEnded).as(Files.readString(output)).isTrue();
-        } finally {
-            shell.descendants().forEach(ProcessHandle::destroyForcibly);
-            shell.destroyForcibly();
+        for (String folder : List.of("examples", "ha-admin")) {
+            Files.createSymbolicLink(directory.resolve(folder), ProjectFiles.ROOT.resolve(folder));
         }
 
-        assertThat(Files.readString(output))
+        Program.Result result = Program.bash(script)
+                .in(directory)
+                .env("JDK_JAVA_OPTIONS", String.join(" ", Program.SHORT_LIVED))
+                .limit(Duration.ofMinutes(3))
+                .run();
+
+        assertThat(result.output())
                 .containsSubsequence(
                         "kv on b1: this site follows, the copy is at most ",
                         "kv: this site leads, and has kept the entries up to ",

@@ -1,6 +1,7 @@
 package dev.handover.examples.archive;
 
 import dev.handover.examples.kv.RawClient;
+import dev.handover.harness.Child;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A client of a {@link Site}, in a process there. It writes the time into a key again and again, or only reads it.
@@ -42,7 +44,8 @@ final class SiteClient {
         watcher.start();
         long end = System.nanoTime() + LIFE_NANOS;
         for (int next = 0; System.nanoTime() - end < 0; next++) {
-            String[] address = Site.resp().get(next % Site.NODES.size()).split(":", 2);
+            String[] address =
+                    addresses(Site.RESP).get(next % Site.NODES.size()).split(":", 2);
             try (RawClient client =
                     new RawClient(new InetSocketAddress(address[0], Integer.parseInt(address[1])), 2_000)) {
                 if (List.of(arguments).contains(READ_ONLY)) {
@@ -90,7 +93,7 @@ final class SiteClient {
         HttpClient http =
                 HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
         while (true) {
-            for (String ops : Site.ops()) {
+            for (String ops : addresses(Site.OPS)) {
                 long now = System.currentTimeMillis();
                 try {
                     HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + ops + "/metrics"))
@@ -119,5 +122,12 @@ final class SiteClient {
                 System.out.println("archived " + last.getValue());
             }
         }
+    }
+
+    /** Returns the address of each node with this port. */
+    private static List<String> addresses(int port) {
+        return Stream.of(System.getProperty(Site.HOSTS).split(",", -1))
+                .map(host -> host + ":" + port)
+                .toList();
     }
 }

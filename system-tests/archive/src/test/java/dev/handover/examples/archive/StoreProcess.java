@@ -2,6 +2,7 @@ package dev.handover.examples.archive;
 
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.FileArchiveStore;
+import dev.handover.harness.Child;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;

@@ -2,10 +2,14 @@ package dev.handover.examples.kv.ops;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
+import dev.handover.FreePort;
+import dev.handover.ProjectFiles;
 import dev.handover.examples.kv.KvCluster;
 import dev.handover.examples.kv.KvNode;
 import dev.handover.examples.kv.RawClient;
-import dev.handover.examples.kv.Waiting;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,7 +17,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -31,14 +34,13 @@ import org.slf4j.LoggerFactory;
 @Timeout(180)
 class FrontIT {
     private static final Logger LOG = LoggerFactory.getLogger(FrontIT.class);
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final int WRITES = 200;
 
     @TempDir
     private static Path directory;
 
     private static KvCluster cluster;
-    private static Tool haproxy;
+    private static Child haproxy;
     /** To the leader. */
     private static InetSocketAddress front;
     /** To a follower, while there is one. */
@@ -46,17 +48,14 @@ class FrontIT {
 
     @BeforeAll
     static void start() throws IOException {
-        Tool.need("haproxy", "haproxy");
-        Tool.need("redis-benchmark", "redis-tools");
         cluster = KvCluster.in(directory.resolve("cluster"))
                 .nodes(2)
                 .opsPorts()
                 .serverOptions("--failure-timeout", "2s")
                 .start();
-        int port = KvCluster.freePort();
-        int steadyPort = KvCluster.freePort();
-        Matcher block = Pattern.compile("(?s)```haproxy\n(.*?)```")
-                .matcher(Files.readString(Path.of("../../docs/deployment.md")));
+        int port = FreePort.next();
+        int steadyPort = FreePort.next();
+        Matcher block = Pattern.compile("(?s)```haproxy\n(.*?)```").matcher(ProjectFiles.page("deployment.md"));
         assertThat(block.find()).isTrue();
         KvNode a = cluster.node("a");
         KvNode b = cluster.node("b");
@@ -67,7 +66,7 @@ class FrontIT {
                 .replace("10.0.0.2:7001 check port 9101", "127.0.0.1:" + b.respPort() + " check port " + b.opsPort());
         assertThat(configuration).doesNotContain("10.0.0.", "6379", "6380");
         Path file = Files.writeString(directory.resolve("haproxy.cfg"), configuration);
-        haproxy = Tool.start(directory.resolve("haproxy.log"), List.of("haproxy", "-db", "-f", file.toString()));
+        haproxy = Program.of("haproxy", "-db", "-f", file.toString()).start();
         front = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         steady = new InetSocketAddress(InetAddress.getLoopbackAddress(), steadyPort);
     }
@@ -91,31 +90,20 @@ class FrontIT {
     }
 
     private static void awaitBehind(InetSocketAddress through, KvNode node) {
-        Waiting.until(
-                "new connections go to " + node, SOON, () -> behind(through).equals(node.id()));
+        Await.despiteExceptions(
+                "new connections go to " + node, () -> behind(through).equals(node.id()));
     }
 
     /** Writes without end, a thousand requests over eight connections and then the same over new ones; ends at the first error reply, and when a connection breaks. */
-    private static Tool benchmark(InetSocketAddress through) throws IOException {
-        return Tool.start(
-                Files.createTempFile(directory, "benchmark", ".out"),
-                List.of(
-                        "redis-benchmark",
-                        "-p",
-                        Integer.toString(through.getPort()),
-                        "-t",
-                        "set",
-                        "-c",
-                        "8",
-                        "-n",
-                        "1000",
-                        "-l",
-                        "--csv"));
+    private static Child benchmark(InetSocketAddress through) {
+        return Program.of("redis-benchmark", "-p", Integer.toString(through.getPort()))
+                .with("-t", "set", "-c", "8", "-n", "1000", "-l", "--csv")
+                .start();
     }
 
-    private static void awaitWrites(Tool benchmark, KvNode leader) throws IOException {
+    private static void awaitWrites(Child benchmark, KvNode leader) throws IOException {
         long commits = Long.parseLong(leader.info().get("commit_index"));
-        Waiting.until("the benchmark writes", SOON, () -> {
+        Await.despiteExceptions("the benchmark writes", () -> {
             assertThat(benchmark.isAlive())
                     .as("it goes on: " + benchmark.output())
                     .isTrue();
@@ -131,7 +119,7 @@ class FrontIT {
     void shouldNotInterruptABenchmarkByATransfer() throws Exception {
         KvNode leader = cluster.leader();
         awaitBehind(front, leader);
-        try (Tool benchmark = benchmark(front)) {
+        try (Child benchmark = benchmark(front)) {
             awaitWrites(benchmark, leader);
             KvNode next = other(leader);
             assertThat(leader.call("HANDOVER", "TRANSFER", next.id())).startsWith("+OK");
@@ -163,18 +151,16 @@ class FrontIT {
         awaitBehind(steady, next);
         List<String> acknowledged = new ArrayList<>();
         AtomicReference<RawClient> client = new AtomicReference<>();
-        try (Tool benchmark = benchmark(steady)) {
+        try (Child benchmark = benchmark(steady)) {
             awaitWrites(benchmark, leader);
             long killedAt = 0;
-            long deadline = System.nanoTime() + SOON.toNanos();
             for (int i = 0; i < 200; i++) {
                 if (i == 100) {
                     killedAt = System.nanoTime();
                     leader.kill();
                 }
                 String key = "killed-" + i;
-                Duration left = Duration.ofNanos(deadline - System.nanoTime());
-                Waiting.until("it goes on", left, () -> writes(client, key));
+                Await.despiteExceptions("it goes on", () -> writes(client, key));
                 if (i == 100) {
                     LOG.info(
                             "through HAProxy, the first write after a kill: {} ms",
@@ -193,7 +179,7 @@ class FrontIT {
             }
             leader.start();
             leader.awaitReady();
-            cluster.awaitInSync(2, SOON);
+            cluster.awaitInSync(2);
         }
     }
 
@@ -204,7 +190,7 @@ class FrontIT {
         try {
             leader.process().pause();
             try {
-                cluster.awaitOtherLeader(leader, SOON);
+                cluster.awaitOtherLeader(leader);
                 for (int i = 0; i < 5; i++) {
                     Socket socket = new Socket(InetAddress.getLoopbackAddress(), leader.opsPort());
                     socket.setSoTimeout(20_000);
@@ -224,6 +210,6 @@ class FrontIT {
                 socket.close();
             }
         }
-        cluster.awaitInSync(2, SOON);
+        cluster.awaitInSync(2);
     }
 }

@@ -14,10 +14,14 @@ import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
+import dev.handover.Await;
+import dev.handover.FreePort;
+import dev.handover.ProjectFiles;
 import dev.handover.examples.kv.KvCluster;
 import dev.handover.examples.kv.KvNode;
 import dev.handover.examples.kv.RawClient;
-import dev.handover.examples.kv.Waiting;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -61,15 +65,13 @@ class WatchIT {
     private static Path directory;
 
     private static KvCluster cluster;
-    private static Tool prometheus;
+    private static Child prometheus;
     private static int prometheusPort;
     private static Playwright playwright;
     private static Browser browser;
 
     @BeforeAll
     static void start() throws Exception {
-        Tool.need("prometheus", "prometheus");
-        Tool.need("chromium", "chromium");
         cluster = KvCluster.in(directory.resolve("cluster")).nodes(2).opsPorts().start();
         try (RawClient client = cluster.leader().client()) { // something to look at
             for (int i = 0; i < 500; i++) {
@@ -127,7 +129,7 @@ class WatchIT {
     @Test
     @Order(1)
     void shouldBeScrapedByPrometheus() throws Exception {
-        prometheusPort = KvCluster.freePort();
+        prometheusPort = FreePort.next();
         Path configuration = Files.writeString(
                 directory.resolve("prometheus.yml"),
                 """
@@ -138,28 +140,26 @@ class WatchIT {
                     static_configs: [{targets: ['127.0.0.1:%d', '127.0.0.1:%d']}]
                 """
                         .formatted(
-                                Path.of("../../docs/prometheus/handover-rules.yml")
-                                        .toRealPath(),
+                                ProjectFiles.ROOT.resolve("docs/prometheus/handover-rules.yml"),
                                 cluster.node("a").opsPort(),
                                 cluster.node("b").opsPort()));
-        prometheus = Tool.start(
-                directory.resolve("prometheus.log"),
-                List.of(
+        prometheus = Program.of(
                         "prometheus",
                         "--config.file=" + configuration,
                         "--storage.tsdb.path=" + directory.resolve("prometheus"),
-                        "--web.listen-address=127.0.0.1:" + prometheusPort));
+                        "--web.listen-address=127.0.0.1:" + prometheusPort)
+                .start();
         KvNode leader = cluster.leader();
         KvNode follower = other(leader);
-        Waiting.until("Prometheus knows who leads; it says: " + prometheus.output(), SOON, () -> query(
-                        "handover_leads{group=\"kv\"}")
-                .equals(Map.of(leader.id(), 1.0, follower.id(), 0.0)));
+        Await.despiteExceptions(
+                "Prometheus knows who leads; it says: " + prometheus.output(),
+                () -> query("handover_leads{group=\"kv\"}").equals(Map.of(leader.id(), 1.0, follower.id(), 0.0)));
         assertThat(query("handover_role{group=\"kv\",role=\"follower\"} == 1")).containsOnlyKeys(follower.id());
         assertThat(query("handover_commit_index_entries{group=\"kv\"}").get(leader.id()))
                 .isGreaterThanOrEqualTo(500);
         assertThat(query("handover_in_sync_replicas{group=\"kv\"}").get(leader.id()))
                 .isEqualTo(2);
-        Waiting.until("the rules were evaluated and are in order", SOON, () -> {
+        Await.despiteExceptions("the rules were evaluated and are in order", () -> {
             JsonArray groups = ask("rules").getAsJsonArray("groups");
             assertThat(groups).isNotEmpty();
             groups.forEach(
@@ -201,8 +201,9 @@ class WatchIT {
     }
 
     private static void picture(Page page, String name) {
-        Path into =
-                Path.of(Boolean.getBoolean("handover.screenshots") ? "../../docs/images" : "target/screenshots", name);
+        Path into = Boolean.getBoolean("handover.screenshots")
+                ? ProjectFiles.ROOT.resolve("docs/images").resolve(name)
+                : Path.of("target/screenshots", name);
         page.screenshot(new Page.ScreenshotOptions().setPath(into).setFullPage(true));
         assertThat(into).isNotEmptyFile();
     }

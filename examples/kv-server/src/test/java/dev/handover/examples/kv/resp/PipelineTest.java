@@ -2,21 +2,23 @@ package dev.handover.examples.kv.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.NotLeaderException;
 import dev.handover.OutcomeUnknownException;
 import dev.handover.OverloadedException;
 import dev.handover.RedundancyException;
+import dev.handover.Repetitions;
 import dev.handover.ReplicaClosedException;
 import dev.handover.examples.kv.RawClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Order, bounds, time-outs and errors of a connection. */
@@ -62,11 +64,12 @@ class PipelineTest extends RespServerFixture {
             assertThat(client.reply()).startsWith("-UNCERTAIN ");
             assertThat(client.reply()).isEqualTo("+PONG");
             log.release();
-            assertThat(client.call("GET", "n")).isEqualTo("\"2\"");
+            assertThat(get(client, "n")).isEqualTo("\"2\"");
             assertThat(client.call("MULTI")).isEqualTo("+OK");
             assertThat(client.call("INCR", "n")).isEqualTo("+QUEUED");
         }
-        await(() -> server.budget().used() == 0); // also what an abandoned transaction held
+        Await.until(
+                "the budget is released", () -> server.budget().used() == 0); // also what an abandoned transaction held
     }
 
     @Test
@@ -104,7 +107,9 @@ class PipelineTest extends RespServerFixture {
                 }
             });
             sender.start();
-            await(() -> log.heldBack() == 1 && server.info().commands.sum() >= Limits.MAX_WAITING);
+            Await.until(
+                    "the pipeline is full",
+                    () -> log.heldBack() == 1 && server.info().commands.sum() >= Limits.MAX_WAITING);
             long taken = settled();
             assertThat(taken).isLessThan(chunks * 1000L / 2);
             assertThat(server.budget().used()).isLessThan(taken * 400);
@@ -114,10 +119,11 @@ class PipelineTest extends RespServerFixture {
             }
             join(sender);
         }
-        assertThat(server.budget().used()).isZero();
+        Await.until("the budget is released", () -> server.budget().used() == 0);
     }
 
     @Test
+    @Tag(Repetitions.TAG)
     void shouldAnswerEverythingWithinTheTimeout() throws IOException {
         restart(Duration.ofMillis(300), 100);
         log.hold();
@@ -133,12 +139,13 @@ class PipelineTest extends RespServerFixture {
             assertThat(client.reply()).startsWith("-TRYAGAIN ");
             assertThat(client.reply()).startsWith("-TRYAGAIN ");
             assertThat(client.reply()).isEqualTo("+PONG");
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(2));
+            assertThat(Duration.ofNanos(System.nanoTime() - start))
+                    .isLessThan(Duration.ofSeconds(Repetitions.of(10, 2)));
             assertThat(log.submits.get()).isEqualTo(1);
             log.release();
-            assertThat(client.call("GET", "k")).isEqualTo("\"v\""); // the uncertain one was executed after all
+            assertThat(get(client, "k")).isEqualTo("\"v\""); // the uncertain one was executed after all
         }
-        assertThat(server.budget().used()).isZero();
+        Await.until("the budget is released", () -> server.budget().used() == 0);
     }
 
     @Test
@@ -195,11 +202,9 @@ class PipelineTest extends RespServerFixture {
             }
             assertThat(first.call("INFO", "stats")).contains("rejected_connections:1\r\n");
         }
-        await(() -> {
+        Await.despiteExceptions("a later client is served", () -> {
             try (RawClient later = client()) {
                 return later.call("PING").equals("+PONG");
-            } catch (IOException e) {
-                return false;
             }
         });
     }
@@ -211,7 +216,7 @@ class PipelineTest extends RespServerFixture {
             client.send(RawClient.command("SET", "k", "v"));
             client.send(RawClient.command("GET", "k"));
             client.endInput();
-            await(() -> log.heldBack() == 1);
+            Await.until("the write is held back", () -> log.heldBack() == 1);
             log.release();
             assertThat(client.untilClosed()).containsExactly("+OK", "\"v\"");
         }
@@ -222,10 +227,12 @@ class PipelineTest extends RespServerFixture {
         log.hold();
         try (RawClient client = client()) {
             client.send(RawClient.command("SET", "k", "v"));
-            await(() -> log.heldBack() == 1);
+            Await.until("the write is held back", () -> log.heldBack() == 1);
         }
         log.release();
-        await(() -> server.budget().used() == 0 && server.info().clients.isEmpty());
+        Await.until(
+                "the client is forgotten",
+                () -> server.budget().used() == 0 && server.info().clients.isEmpty());
     }
 
     @Test
@@ -235,7 +242,7 @@ class PipelineTest extends RespServerFixture {
                 RawClient idle = client()) {
             assertThat(idle.call("PING")).isEqualTo("+PONG");
             client.send(RawClient.command("SET", "k", "v"));
-            await(() -> log.heldBack() == 1);
+            Await.until("the write is held back", () -> log.heldBack() == 1);
             assertThat(server.drain(Duration.ofMillis(50))).isFalse();
             log.release();
             assertThat(client.untilClosed()).containsExactly("+OK");
@@ -251,12 +258,14 @@ class PipelineTest extends RespServerFixture {
                 RawClient idle = client()) {
             assertThat(idle.call("PING")).isEqualTo("+PONG");
             client.send(RawClient.command("INCR", "n"));
-            await(() -> log.heldBack() == 1);
+            Await.until("the write is held back", () -> log.heldBack() == 1);
             FutureTask<Boolean> drained = new FutureTask<>(() -> server.drain(Duration.ofSeconds(20)));
             new Thread(drained, "drain").start();
-            await(server::isLeaving);
+            Await.until("the server drains", server::isLeaving);
             long since = System.nanoTime();
-            await(() -> System.nanoTime() - since > TimeUnit.MILLISECONDS.toNanos(300)); // longer than for idle clients
+            Await.until(
+                    "the grace period of idle clients ends",
+                    () -> System.nanoTime() - since > TimeUnit.MILLISECONDS.toNanos(300));
             log.release();
 
             assertThat(client.reply()).isEqualTo(":1");
@@ -267,14 +276,23 @@ class PipelineTest extends RespServerFixture {
         }
     }
 
+    /** Returns the number of commands taken, once it has not changed for 100 ms. */
     private long settled() {
-        List<Long> seen = new ArrayList<>();
-        await(() -> {
-            seen.add(server.info().commands.sum());
-            int n = seen.size();
-            return n > 20 && seen.get(n - 1).equals(seen.get(n - 20));
+        AtomicLong taken = new AtomicLong(-1);
+        AtomicLong changedNanos = new AtomicLong();
+        Await.until("the server stops reading", () -> {
+            long now = server.info().commands.sum();
+            if (taken.getAndSet(now) != now) {
+                changedNanos.set(System.nanoTime());
+            }
+            return System.nanoTime() - changedNanos.get() > TimeUnit.MILLISECONDS.toNanos(100);
         });
-        return seen.get(seen.size() - 1);
+        return taken.get();
+    }
+
+    /** Repeats a read that exceeds the short time-out of a test on a busy machine. */
+    private static String get(RawClient client, String key) {
+        return Await.value("an answer", () -> client.call("GET", key), reply -> !reply.startsWith("-TRYAGAIN "));
     }
 
     private static Thread sending(RawClient client, byte[] bytes) {
@@ -296,17 +314,5 @@ class PipelineTest extends RespServerFixture {
             throw new AssertionError(e);
         }
         assertThat(thread.isAlive()).isFalse();
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + 10_000_000_000L;
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("condition in time").isLessThan(deadline);
-            try {
-                Thread.sleep(5);
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
-        }
     }
 }

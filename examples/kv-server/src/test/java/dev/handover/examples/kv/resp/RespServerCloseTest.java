@@ -1,14 +1,13 @@
 package dev.handover.examples.kv.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.handover.Await;
 import dev.handover.examples.kv.RawClient;
-import dev.handover.examples.kv.Waiting;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,7 +56,6 @@ class RespServerCloseTest extends RespServerFixture {
                     () -> (Thread.currentThread().getName().endsWith("-1") ? onListenersLoop : onOthers).add(client));
             assertThat(client.call("SET", "k", "v")).isEqualTo("+OK");
         }
-        assumeThat(onOthers).as("on one processor there is one loop").isNotEmpty();
         Semaphore arrived = new Semaphore(0);
         CountDownLatch first = new CountDownLatch(1);
         CountDownLatch second = new CountDownLatch(1);
@@ -80,9 +78,11 @@ class RespServerCloseTest extends RespServerFixture {
 
         Thread closing = new Thread(server::close, "closing");
         closing.start();
-        Waiting.until("it waits", SOON, () -> closing.getState() == Thread.State.TIMED_WAITING);
+        Await.until("it waits", () -> closing.getState() == Thread.State.TIMED_WAITING);
         try {
-            assertThat(onOthers.get(0).call("PING")).isEqualTo("+PONG");
+            for (RawClient client : onOthers) { // none on one processor, which has one loop
+                assertThat(client.call("PING")).isEqualTo("+PONG");
+            }
         } finally {
             second.countDown();
         }

@@ -2,15 +2,14 @@ package dev.handover.examples.kv.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.examples.kv.KvCluster;
 import dev.handover.examples.kv.KvNode;
 import dev.handover.examples.kv.RawClient;
-import dev.handover.examples.kv.Waiting;
 import dev.handover.replication.history.Linearizability;
 import dev.handover.replication.history.Operation;
 import dev.handover.replication.history.Verdict;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -21,7 +20,6 @@ import java.util.TreeSet;
 
 /** The reckoning after a scenario: nothing lost, nothing doubled, one order explains all answers, and all replicas hold the same. */
 final class Audit {
-    private static final Duration SOON = Duration.ofSeconds(30);
     private static final int KEYS_PER_READ = 50;
 
     private final KvCluster cluster;
@@ -66,7 +64,7 @@ final class Audit {
             try (RawClient client = node.client()) {
                 for (int k = i; k < keys.size(); k += nodes.size()) {
                     Request get = Request.of("GET", keys.get(k));
-                    Waiting.until("an answer to " + get, SOON, () -> {
+                    Await.despiteExceptions("an answer to " + get, () -> {
                         long invoked = System.nanoTime();
                         String reply = client.call(get.array());
                         values.put(get.key(), reply);
@@ -126,7 +124,7 @@ final class Audit {
     static List<String> sameEverywhere(KvCluster cluster, Question question) {
         List<List<String>> contents = new ArrayList<>();
         try {
-            Waiting.until("the same on all replicas", SOON, () -> {
+            Await.despiteExceptions("the same on all replicas", () -> {
                 contents.clear();
                 for (KvNode node : cluster.nodes()) {
                     contents.add(question.ask(node));

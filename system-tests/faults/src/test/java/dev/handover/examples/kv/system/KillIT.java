@@ -15,10 +15,10 @@ class KillIT extends SystemTest {
             KvNode leader = cluster.leader();
             long from = System.nanoTime();
             leader.kill();
-            cluster.awaitOtherLeader(leader, SOON);
-            load.awaitWrites(200, SOON);
+            cluster.awaitOtherLeader(leader);
+            load.awaitWrites(200);
             assertGap(load, from, TAKE_OVER);
-            cluster.awaitInSync(2, SOON);
+            cluster.awaitInSync(2);
             assertNobodyHung(load);
         });
     }
@@ -30,8 +30,8 @@ class KillIT extends SystemTest {
             KvNode follower = others(cluster, cluster.leader()).get(0);
             long from = System.nanoTime();
             follower.kill();
-            cluster.awaitInSync(2, SOON);
-            load.awaitWrites(200, SOON);
+            cluster.awaitInSync(2);
+            load.awaitWrites(200);
             assertGap(load, from, TAKE_OVER);
             assertNobodyHung(load);
         });
@@ -41,13 +41,13 @@ class KillIT extends SystemTest {
     void shouldKeepEverythingWhenAllAreKilledAtOnce() throws Exception {
         play((cluster, load) -> {
             for (KvNode node : cluster.nodes()) {
-                ProcessHandle.of(node.process().pid()).ifPresent(ProcessHandle::destroyForcibly);
+                node.process().handle().destroyForcibly();
             }
             for (KvNode node : cluster.nodes()) {
                 node.kill();
             }
             allBack(cluster);
-            load.awaitWrites(200, SOON);
+            load.awaitWrites(200);
         });
     }
 
@@ -59,12 +59,12 @@ class KillIT extends SystemTest {
             for (KvNode victim : new KvNode[] {other, leader}) {
                 long from = System.nanoTime();
                 victim.kill();
-                cluster.awaitInSync(1, SOON);
-                load.awaitWrites(200, SOON);
+                cluster.awaitInSync(1);
+                load.awaitWrites(200);
                 assertGap(load, from, TAKE_OVER);
                 victim.start();
                 victim.awaitReady();
-                cluster.awaitInSync(2, SOON);
+                cluster.awaitInSync(2);
             }
             assertNobodyHung(load);
         });
@@ -81,9 +81,9 @@ class KillIT extends SystemTest {
                 KvNode leader = cluster.leader();
                 leader.kill();
                 leader.start(); // at once: it may be the only one in sync, and then nobody else may lead
-                cluster.awaitLeader(SOON);
+                cluster.leader();
             }
-            load.awaitWrites(200, SOON);
+            load.awaitWrites(200);
             assertNobodyHung(load);
         });
     }

@@ -1,9 +1,9 @@
 package dev.handover.examples.kv.system;
 
+import dev.handover.Await;
 import dev.handover.examples.kv.KvCluster;
 import dev.handover.examples.kv.KvNode;
 import dev.handover.examples.kv.RawClient;
-import dev.handover.examples.kv.Waiting;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +61,7 @@ final class Load implements AutoCloseable {
             thread.start();
             load.threads.add(thread);
         }
-        load.awaitWrites(200, Duration.ofSeconds(30));
+        load.awaitWrites(200);
         return load;
     }
 
@@ -75,9 +75,13 @@ final class Load implements AutoCloseable {
     }
 
     /** Waits until so many more writes have been acknowledged. */
+    void awaitWrites(int more) {
+        awaitWrites(more, Await.LIMIT);
+    }
+
     void awaitWrites(int more, Duration timeout) {
         int enough = history.acknowledgedWrites() + more;
-        Waiting.until(more + " more writes acknowledged", timeout, () -> history.acknowledgedWrites() >= enough);
+        Await.until(more + " more writes acknowledged", timeout, () -> history.acknowledgedWrites() >= enough);
     }
 
     /** Ends all clients after their last reply. */

@@ -1,8 +1,9 @@
 package dev.handover.examples.kv.system;
 
+import dev.handover.Await;
 import dev.handover.examples.kv.KvCluster;
 import dev.handover.examples.kv.KvNode;
-import dev.handover.examples.kv.Waiting;
+import dev.handover.harness.Network;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +29,7 @@ final class Mischief implements AutoCloseable {
     record Ongoing(SoakFault fault, Set<KvNode> victims, boolean onLeader, int millis, End end) {}
 
     private final KvCluster cluster;
-    private final NetworkNamespaces network;
+    private final Network network;
     private final NodeDisks disks;
     private final Random random;
     private final boolean patient;
@@ -44,17 +45,9 @@ final class Mischief implements AutoCloseable {
     private int harmLeftOut;
 
     /**
-     * @param network null if links cannot be cut
-     * @param disks null if nodes have no disks of their own
      * @param patient whether some faults last for longer than ZooKeeper's session time-out of 10 s
      */
-    Mischief(
-            KvCluster cluster,
-            NetworkNamespaces network,
-            NodeDisks disks,
-            Random random,
-            boolean patient,
-            Timeline timeline)
+    Mischief(KvCluster cluster, Network network, NodeDisks disks, Random random, boolean patient, Timeline timeline)
             throws IOException {
         this.cluster = cluster;
         this.network = network;
@@ -69,10 +62,7 @@ final class Mischief implements AutoCloseable {
     List<SoakFault> possible() {
         List<SoakFault> possible = new ArrayList<>(List.of(SoakFault.values()));
         SoakStore store = cluster.hasVoters() ? SoakStore.VOTERS : SoakStore.ZOOKEEPER;
-        possible.removeIf(fault -> !fault.fits(store)
-                || fault.needsNetwork() && network == null
-                || fault == SoakFault.DISK_FULL && disks == null
-                || fault == SoakFault.DISK_STALLED && (disks == null || !disks.canFreeze()));
+        possible.removeIf(fault -> !fault.fits(store) || fault == SoakFault.DISK_STALLED && !disks.canFreeze());
         return possible;
     }
 
@@ -184,7 +174,7 @@ final class Mischief implements AutoCloseable {
             }
             case CUT_FROM_ZOOKEEPER -> {
                 timeline.add("cut %s off from ZooKeeper", who);
-                network.cutFromZooKeeper(victim.id());
+                network.block(victim.id(), network.serviceAddress());
                 int millis = patient && random.nextInt(4) == 0 ? 12_000 : millis(4000);
                 yield one(fault, victim, leads, millis, network::heal);
             }
@@ -296,7 +286,7 @@ final class Mischief implements AutoCloseable {
                 }
             }
             if (!cluster.hasVoters() && random.nextInt(6) == 0) {
-                network.cutFromZooKeeper(from.id());
+                network.block(from.id(), network.serviceAddress());
                 cut.add(from + " to ZooKeeper");
             }
         }
@@ -335,7 +325,7 @@ final class Mischief implements AutoCloseable {
 
     private void killAtOnce(List<KvNode> nodes) throws IOException {
         for (KvNode node : nodes) {
-            ProcessHandle.of(node.process().pid()).ifPresent(ProcessHandle::destroyForcibly);
+            node.process().handle().destroyForcibly();
         }
         for (KvNode node : nodes) {
             node.kill();
@@ -377,15 +367,14 @@ final class Mischief implements AutoCloseable {
         timeline.add("rolled %s back", cluster.directory().relativize(target));
         start(victim);
         if (onlyVoter) {
-            Waiting.until(
+            Await.despiteExceptions(
                     victim + " sets the old file of its voter aside",
-                    SystemTest.SOON,
                     () -> !Damage.setAsideByVoter(victim.data()).isEmpty());
             return;
         }
-        Waiting.until(victim + " refuses a directory that was rolled back", SystemTest.SOON, () -> !victim.isAlive());
+        Await.until(victim + " refuses a directory that was rolled back", () -> !victim.isAlive());
         down.add(victim);
-        int code = victim.process().awaitExit(SystemTest.SOON);
+        int code = victim.process().awaitExit();
         if (code != 3) {
             throw new AssertionError(victim + " ended with " + code + " and not with 3; see " + victim.log());
         }
@@ -397,7 +386,7 @@ final class Mischief implements AutoCloseable {
     /** Voters recognise an old file only if they have seen its voter vote after a later start. */
     private boolean isBack(KvNode node) {
         try {
-            Waiting.until(
+            Await.despiteExceptions(
                     node + " is in sync, and all voters vote",
                     BACK,
                     () -> "1".equals(node.info().get("self_in_sync"))
@@ -433,7 +422,7 @@ final class Mischief implements AutoCloseable {
     private void stop(KvNode node) {
         down.add(node);
         node.process().terminate();
-        int code = node.process().awaitExit(SystemTest.SOON); // it gives up after 8 s, and ends with 1
+        int code = node.process().awaitExit(); // it gives up after 8 s, and ends with 1
         if (code != 0) {
             timeline.add("%s ended with %d after SIGTERM", node, code);
         }

@@ -2,11 +2,14 @@ package dev.handover.examples.kv.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.examples.kv.KvNode;
+import dev.handover.examples.kv.Placement;
 import dev.handover.examples.kv.RawClient;
-import dev.handover.examples.kv.Waiting;
+import dev.handover.harness.Network;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -14,11 +17,11 @@ import org.junit.jupiter.api.Test;
 
 /** Every node in a network namespace of its own, whose packets are dropped silently. */
 class NetworkIT extends SystemTest {
-    private NetworkNamespaces network;
+    private Network network;
 
     @BeforeEach
     void build() throws IOException {
-        network = NetworkNamespaces.create("a", "b", "c");
+        network = Network.reachable(List.of("a", "b", "c"));
     }
 
     @AfterEach
@@ -31,17 +34,17 @@ class NetworkIT extends SystemTest {
     @Test
     @Tag(Tier.LONG)
     void shouldGoOnWithoutALeaderThatIsCutOff() {
-        play(nodes(3).placement(network), (cluster, load) -> {
+        play(nodes(3).placement(Placement.in(network)), (cluster, load) -> {
             KvNode leader = cluster.leader();
             try (RawClient reader = leader.client()) {
                 assertThat(reader.call("SET", "stale", "before")).isEqualTo("+OK");
                 long from = System.nanoTime();
                 network.cut(leader.id());
                 try {
-                    KvNode next = cluster.awaitOtherLeader(leader, SOON);
-                    load.awaitWrites(200, SOON);
+                    KvNode next = cluster.awaitOtherLeader(leader);
+                    load.awaitWrites(200);
                     assertGap(load, from, TAKE_OVER);
-                    Waiting.until("a write of the new leader", SOON, () -> next.call("SET", "stale", "after")
+                    Await.despiteExceptions("a write of the new leader", () -> next.call("SET", "stale", "after")
                             .equals("+OK"));
                     reader.send(RawClient.command("GET", "stale"));
                 } finally {
@@ -54,17 +57,17 @@ class NetworkIT extends SystemTest {
 
     @Test
     void shouldHaveOneLeaderWhenTheLeaderSeesOnlyZooKeeper() {
-        play(nodes(3).placement(network), (cluster, load) -> {
+        play(nodes(3).placement(Placement.in(network)), (cluster, load) -> {
             KvNode leader = cluster.leader();
             long from = System.nanoTime();
             for (KvNode peer : others(cluster, leader)) {
                 network.cut(leader.id(), peer.id());
             }
             try {
-                load.awaitWrites(200, SOON);
-                Waiting.until("writes without the other side", SOON, () -> cluster.nodes().stream()
+                load.awaitWrites(200);
+                Await.despiteExceptions("writes without the other side", () -> cluster.nodes().stream()
                         .anyMatch(node -> node.leads() && !inSync(node).equals("3")));
-                load.awaitWrites(500, SOON);
+                load.awaitWrites(500);
                 assertGap(load, from, TAKE_OVER);
             } finally {
                 network.heal();
@@ -74,10 +77,10 @@ class NetworkIT extends SystemTest {
 
     @Test
     void shouldLoseNothingWhenTheLeaderSeesOnlyItsClients() {
-        play(nodes(3).placement(network), (cluster, load) -> {
+        play(nodes(3).placement(Placement.in(network)), (cluster, load) -> {
             KvNode leader = cluster.leader();
             long from = System.nanoTime();
-            network.cutFromZooKeeper(leader.id());
+            network.block(leader.id(), network.serviceAddress());
             for (KvNode peer : others(cluster, leader)) {
                 network.cut(leader.id(), peer.id());
             }
@@ -85,8 +88,8 @@ class NetworkIT extends SystemTest {
                 Request append = Request.of("APPEND", "l-alone-" + from, load.token());
                 long invoked = System.nanoTime();
                 writer.send(RawClient.command(append.array()));
-                cluster.awaitOtherLeader(leader, SOON);
-                load.awaitWrites(500, SOON);
+                cluster.awaitOtherLeader(leader);
+                load.awaitWrites(500);
                 assertGap(load, from, TAKE_OVER);
                 String reply = writer.reply();
                 assertThat(reply).matches("-(UNCERTAIN|TRYAGAIN) .*");
@@ -100,13 +103,13 @@ class NetworkIT extends SystemTest {
     @Test
     @Tag(Tier.LONG)
     void shouldGoOnWithoutAFollowerThatIsCutOff() {
-        play(nodes(3).placement(network), (cluster, load) -> {
+        play(nodes(3).placement(Placement.in(network)), (cluster, load) -> {
             KvNode follower = others(cluster, cluster.leader()).get(0);
             long from = System.nanoTime();
             network.cut(follower.id());
             try {
-                cluster.awaitInSync(2, SOON);
-                load.awaitWrites(500, SOON);
+                cluster.awaitInSync(2);
+                load.awaitWrites(500);
                 assertGap(load, from, TAKE_OVER);
             } finally {
                 network.heal();

@@ -1,15 +1,16 @@
 package dev.handover.examples.kv.system;
 
-import dev.handover.examples.kv.Waiting;
+import dev.handover.Await;
+import dev.handover.harness.Program;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * A small disk of its own for each node's directory, which can be filled up and, if it is more than memory, stand still: ext4 in a file where loop devices can be mounted, else
@@ -40,7 +41,7 @@ final class NodeDisks implements AutoCloseable {
         this.nodes = nodes;
     }
 
-    /** Null if nothing can be mounted here; {@code why} is told then. */
+    /** Mounts the disks. If they are only memory, the reason is added to {@code why}. */
     static NodeDisks mount(Path directory, List<String> nodes, List<String> why) throws IOException {
         NodeDisks disks = new NodeDisks(directory, nodes);
         Runtime.getRuntime().addShutdownHook(disks.onExit);
@@ -52,12 +53,10 @@ final class NodeDisks implements AutoCloseable {
                 refused = disks.mountAll(false);
             }
             if (refused != null) {
-                why.add("no disks of their own, so none is full: " + refused);
-                disks.close();
-                return null;
+                throw new IOException("cannot mount a disk, which needs root: " + refused);
             }
             return disks;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | AssertionError e) {
             disks.close();
             throw e;
         }
@@ -82,12 +81,12 @@ final class NodeDisks implements AutoCloseable {
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
             file.setLength(EXT4_BYTES);
         }
-        String refused = Shell.attempt("mkfs.ext4", "-q", "-F", "-m", "0", image.toString());
-        return refused != null ? refused : Shell.attempt("mount", "-o", "loop", image.toString(), place.toString());
+        String refused = refusal("mkfs.ext4", "-q", "-F", "-m", "0", image.toString());
+        return refused != null ? refused : refusal("mount", "-o", "loop", image.toString(), place.toString());
     }
 
     private static String mountTmpfs(Path place) {
-        return Shell.attempt("mount", "-t", "tmpfs", "-o", "size=" + TMPFS_BYTES, "tmpfs", place.toString());
+        return refusal("mount", "-t", "tmpfs", "-o", "size=" + TMPFS_BYTES, "tmpfs", place.toString());
     }
 
     String kind() {
@@ -123,7 +122,7 @@ final class NodeDisks implements AutoCloseable {
     }
 
     private static String allocate(Path file, long bytes) {
-        return bytes <= 0 ? null : Shell.attempt("fallocate", "-l", Long.toString(bytes), file.toString());
+        return bytes <= 0 ? null : refusal("fallocate", "-l", Long.toString(bytes), file.toString());
     }
 
     static long usable(Path place) throws IOException {
@@ -138,14 +137,14 @@ final class NodeDisks implements AutoCloseable {
     /** Whoever writes or forces waits until {@link #thaw}. */
     void freeze(String node) throws IOException {
         Path place = directory.resolve(node);
-        Shell.must("fsfreeze", "-f", place.toString());
+        Program.of("fsfreeze", "-f", place.toString()).succeed();
         frozen.add(place);
     }
 
     void thaw(String node) throws IOException {
         Path place = directory.resolve(node);
         if (frozen.remove(place)) {
-            Shell.must("fsfreeze", "-u", place.toString());
+            Program.of("fsfreeze", "-u", place.toString()).succeed();
         }
     }
 
@@ -164,20 +163,24 @@ final class NodeDisks implements AutoCloseable {
 
     private void remove() {
         for (Path place : List.copyOf(frozen)) {
-            warn(Shell.attempt("fsfreeze", "-u", place.toString()));
+            warn(refusal("fsfreeze", "-u", place.toString()));
         }
         frozen.clear();
         for (Path place : List.copyOf(mounted)) {
             try {
-                Waiting.until("nobody uses " + place, Duration.ofSeconds(5), () -> {
-                    Shell.must("umount", place.toString());
-                    return true;
-                });
+                Await.value(place + " is unmounted", () -> refusal("umount", place.toString()), Objects::isNull);
                 mounted.remove(place);
             } catch (AssertionError e) {
-                warn(e + ", " + e.getCause());
+                warn(e.toString());
             }
         }
+    }
+
+    /** Returns why the command has failed, or null. */
+    private static String refusal(String... command) {
+        Program program = Program.of(command).env("LC_ALL", "C"); // for NO_SPACE
+        Program.Result result = program.run();
+        return result.exitCode() == 0 ? null : program + ": " + result.output().strip();
     }
 
     private static void warn(String failure) {

@@ -1,7 +1,6 @@
 package dev.handover.examples.kv.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -28,9 +27,7 @@ class NodeDisksIT {
     @Test
     @Timeout(120)
     void shouldFillADiskOnWhichALargeFileIsBeingMade() throws Exception {
-        List<String> why = new ArrayList<>();
-        NodeDisks disks = NodeDisks.mount(directory, List.of("a"), why);
-        assumeTrue(disks != null, why::toString);
+        NodeDisks disks = NodeDisks.mount(directory, List.of("a"), new ArrayList<>());
         Path large = directory.resolve("a").resolve("large");
         AtomicBoolean done = new AtomicBoolean();
         ExecutorService other = Executors.newSingleThreadExecutor();

@@ -1,5 +1,6 @@
 package dev.handover.examples.kv.system;
 
+import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.coordination.ConfigurationStore;
@@ -7,7 +8,6 @@ import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.examples.kv.KvCluster;
 import dev.handover.examples.kv.KvNode;
 import dev.handover.examples.kv.SideGroups;
-import dev.handover.examples.kv.Waiting;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.admin.VoterClient;
 import java.io.IOException;
@@ -35,8 +35,7 @@ final class OtherCopies implements AutoCloseable {
     OtherCopies(KvCluster cluster) throws IOException {
         this.cluster = cluster;
         store = cluster.hasVoters()
-                ? VoterClient.connect(
-                        NettyTransport.listen("127.0.0.1", 0), "default", cluster.voters(), SystemTest.SOON)
+                ? VoterClient.connect(NettyTransport.listen("127.0.0.1", 0), "default", cluster.voters(), Await.LIMIT)
                 : ZooKeeperConfigurationStore.builder(cluster.connectString())
                         .operationTimeout(Duration.ofSeconds(2))
                         .build();
@@ -49,7 +48,7 @@ final class OtherCopies implements AutoCloseable {
         Set<String> names = others.stream().map(KvNode::id).collect(Collectors.toSet());
         try {
             for (GroupId group : GROUPS) {
-                Waiting.until(
+                Await.despiteExceptions(
                         names + " are the in-sync set of " + group,
                         PATIENCE,
                         () -> areInSync(
@@ -60,7 +59,7 @@ final class OtherCopies implements AutoCloseable {
                                         .configuration()));
             }
             for (KvNode node : others) {
-                Waiting.until(
+                Await.despiteExceptions(
                         node + " runs, is in sync and misses no other voter",
                         PATIENCE,
                         () -> SideLoad.isInSync(node) && Set.of(victim.id()).containsAll(SideLoad.missingVoters(node)));

@@ -2,10 +2,10 @@ package dev.handover.examples.kv.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.examples.kv.KvNode;
 import dev.handover.examples.kv.RawClient;
-import dev.handover.examples.kv.Waiting;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -34,10 +34,10 @@ class PauseIT extends SystemTest {
                 leader.process().pause();
                 try {
                     writer.send(RawClient.command(append.array()));
-                    KvNode next = cluster.awaitOtherLeader(leader, SOON);
-                    load.awaitWrites(200, SOON);
+                    KvNode next = cluster.awaitOtherLeader(leader);
+                    load.awaitWrites(200);
                     assertGap(load, from, TAKE_OVER);
-                    Waiting.until("a write of the new leader", SOON, () -> next.call("SET", "stale", "after")
+                    Await.despiteExceptions("a write of the new leader", () -> next.call("SET", "stale", "after")
                             .equals("+OK"));
                     for (RawClient reader : readers) {
                         reader.send(RawClient.command("GET", "stale"));
@@ -67,8 +67,8 @@ class PauseIT extends SystemTest {
             long from = System.nanoTime();
             follower.process().pause();
             try {
-                cluster.awaitInSync(2, SOON);
-                load.awaitWrites(500, SOON);
+                cluster.awaitInSync(2);
+                load.awaitWrites(500);
                 assertGap(load, from, TAKE_OVER);
             } finally {
                 follower.process().resume();

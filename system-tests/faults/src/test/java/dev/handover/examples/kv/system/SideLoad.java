@@ -2,11 +2,11 @@ package dev.handover.examples.kv.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.examples.kv.KvCluster;
 import dev.handover.examples.kv.KvNode;
 import dev.handover.examples.kv.SideGroups;
 import dev.handover.examples.kv.SideState;
-import dev.handover.examples.kv.Waiting;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -66,7 +66,7 @@ final class SideLoad implements AutoCloseable {
     /** Waits until each group has acknowledged something more. */
     void awaitWrites(Duration timeout) {
         long[] before = counts();
-        Waiting.until("a write acknowledged in every side group", timeout, () -> {
+        Await.until("a write acknowledged in every side group", timeout, () -> {
             long[] now = counts();
             for (int i = 0; i < GROUPS; i++) {
                 if (now[i] == before[i]) {

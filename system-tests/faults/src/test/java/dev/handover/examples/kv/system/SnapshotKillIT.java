@@ -2,11 +2,11 @@ package dev.handover.examples.kv.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.examples.kv.KvCluster;
 import dev.handover.examples.kv.KvNode;
 import dev.handover.examples.kv.RawClient;
-import dev.handover.examples.kv.Waiting;
 import dev.handover.replication.storage.OfflineLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,7 +50,7 @@ class SnapshotKillIT extends SystemTest {
             int hits = 0;
             for (int attempt = 0; attempt < ATTEMPTS && hits < HITS; attempt++) {
                 KvNode victim = cluster.nodes().get(random.nextInt(3));
-                Waiting.until(victim + " takes a snapshot", SOON, () -> "1"
+                Await.despiteExceptions(victim + " takes a snapshot", () -> "1"
                         .equals(victim.info().get("snapshot_in_progress")));
                 pause(random, 20);
                 victim.kill();
@@ -73,9 +73,8 @@ class SnapshotKillIT extends SystemTest {
                 victim.kill();
                 moveOn(cluster);
                 victim.start();
-                Waiting.until(
+                Await.until(
                         "a snapshot is on its way to " + victim,
-                        SOON,
                         () -> isSending(cluster, victim)
                                 || "1".equals(info(victim).get("self_in_sync")));
                 pause(random, 150);
@@ -107,7 +106,7 @@ class SnapshotKillIT extends SystemTest {
         long dead = Long.parseLong(info(cluster.leader()).get("last_index"));
         for (int snapshot = 0; snapshot < 2; snapshot++) {
             long before = snapshotIndex(cluster);
-            Waiting.until("the next snapshot", SOON, () -> {
+            Await.despiteExceptions("the next snapshot", () -> {
                 long now = snapshotIndex(cluster);
                 return now > Math.max(before, dead);
             });
@@ -157,12 +156,12 @@ class SnapshotKillIT extends SystemTest {
         }
         victim.start();
         victim.awaitReady();
-        cluster.awaitInSync(cluster.nodes().size(), SOON);
+        cluster.awaitInSync(cluster.nodes().size());
     }
 
     /** The large values, too, which the audit does not know. */
     private static void sameContent(KvCluster cluster, Load load) throws IOException {
-        load.awaitWrites(100, SOON);
+        load.awaitWrites(100);
         for (KvNode node : cluster.nodes()) {
             try (RawClient client = node.client()) {
                 for (int i = 0; i < LARGE_VALUES; i++) {

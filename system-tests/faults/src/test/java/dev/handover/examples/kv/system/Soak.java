@@ -2,11 +2,13 @@ package dev.handover.examples.kv.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.examples.kv.KvCluster;
 import dev.handover.examples.kv.KvNode;
 import dev.handover.examples.kv.Placement;
 import dev.handover.examples.kv.RawClient;
-import dev.handover.examples.kv.Waiting;
+import dev.handover.harness.Network;
+import dev.handover.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +50,7 @@ final class Soak implements AutoCloseable {
     private final NodeLogs logs = new NodeLogs();
     private final Map<String, String> ledger = new LinkedHashMap<>();
     private final List<SoakFault> deck = new ArrayList<>();
-    private final NetworkNamespaces network;
+    private final Network network;
     private final NodeDisks disks;
     private final KvCluster cluster;
     private final Mischief mischief;
@@ -66,11 +68,7 @@ final class Soak implements AutoCloseable {
         random = new Random(seed);
         List<String> names = List.of("a", "b", "c", "d", "e").subList(0, nodes);
         List<String> missing = new ArrayList<>();
-        String refused = NetworkNamespaces.refusal();
-        if (refused != null) {
-            missing.add("no link is cut: " + refused);
-        }
-        network = refused == null ? NetworkNamespaces.build(names) : null;
+        network = Network.reachable(names);
         NodeDisks mounted = null;
         KvCluster started = null;
         Mischief prepared = null;
@@ -80,7 +78,7 @@ final class Soak implements AutoCloseable {
                     .nodes(nodes)
                     .voters(store == SoakStore.VOTERS)
                     .sideGroups()
-                    .placement(network == null ? Placement.LOOPBACK : network)
+                    .placement(Placement.in(network))
                     .serverOptions(
                             "--timeout", SystemTest.COMMAND_TIMEOUT.toSeconds() + "s",
                             "--failure-timeout", SoakFault.FAILURE_TIMEOUT_MILLIS + "ms",
@@ -103,7 +101,7 @@ final class Soak implements AutoCloseable {
         }
         side = new SideLoad(cluster);
         missing.forEach(what -> SystemTest.LOG.warn("{} nodes: {}", nodes, what));
-        summary.begin(nodes, store, seed, disks == null ? "the file system of the test" : disks.kind(), missing);
+        summary.begin(nodes, store, seed, disks.kind(), missing);
     }
 
     /** Goes on for its time, and to the end of the round. */
@@ -132,15 +130,14 @@ final class Soak implements AutoCloseable {
         do {
             episode();
         } while (System.nanoTime() < end);
-        load.awaitWrites(100, SystemTest.SOON);
+        load.awaitWrites(100);
         load.stop();
         side.stop();
         long stopped = System.nanoTime();
         timeline.add("audit: %s; side groups: %s", load.history(), side);
         summary.add(load.history());
-        Waiting.until(
+        Await.until(
                 "no command of unknown outcome is under way any more",
-                SystemTest.SOON,
                 () -> System.nanoTime() - stopped > SystemTest.COMMAND_TIMEOUT.toNanos());
         Map<String, String> values = Audit.check(cluster, load.history());
         side.check();
@@ -281,7 +278,7 @@ final class Soak implements AutoCloseable {
     private void recover(List<Mischief.Ongoing> faults) {
         int all = cluster.nodes().size();
         try {
-            Waiting.until("all " + all + " replicas in sync, and no voter missing", RECOVERY, () -> {
+            Await.despiteExceptions("all " + all + " replicas in sync, and no voter missing", RECOVERY, () -> {
                 startAgain(cluster.nodes(), faults);
                 return cluster.saysInSync(all)
                         && everybodyAgrees()
@@ -355,17 +352,12 @@ final class Soak implements AutoCloseable {
         summary.finding(cause.toString());
         timeline.add("FINDING: %s", cause);
         for (KvNode node : cluster.alive()) {
-            Shell.attempt(
-                    directory.resolve(node + ".threads"),
-                    Path.of(System.getProperty("java.home"), "bin", "jstack").toString(),
-                    Long.toString(node.process().pid()));
+            saveThreads(node);
         }
         cluster.close();
-        if (disks != null) {
-            for (KvNode node : cluster.nodes()) {
-                disks.release(node.id());
-                Damage.copy(node.data(), directory.resolve("kept-" + node));
-            }
+        for (KvNode node : cluster.nodes()) {
+            disks.release(node.id());
+            Damage.copy(node.data(), directory.resolve("kept-" + node));
         }
         return new AssertionError(
                 "-Dseed=" + seed + ", " + cluster.nodes().size()
@@ -373,6 +365,18 @@ final class Soak implements AutoCloseable {
                         + "\n"
                         + String.join("\n", timeline.last(40)),
                 cause);
+    }
+
+    private void saveThreads(KvNode node) {
+        String jstack = Path.of(Program.JAVA).resolveSibling("jstack").toString();
+        try {
+            Program.of(jstack, Long.toString(node.process().pid()))
+                    .logTo(directory.resolve(node + ".threads"))
+                    .limit(Duration.ofSeconds(20))
+                    .run();
+        } catch (AssertionError e) { // must not hide the finding
+            timeline.add("no thread dump of %s: %s", node, e.getMessage());
+        }
     }
 
     private void keepLogs(Path place) throws IOException {
@@ -395,9 +399,7 @@ final class Soak implements AutoCloseable {
     }
 
     private void closeSurroundings() {
-        if (network != null) {
-            network.close();
-        }
+        network.close();
         if (disks != null) {
             disks.close();
         }

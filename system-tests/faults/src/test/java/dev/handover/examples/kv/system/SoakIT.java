@@ -1,30 +1,32 @@
 package dev.handover.examples.kv.system;
 
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.handover.Repetitions;
 import dev.handover.Tier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Everything, at random, for {@code handover.soak.seconds}, half of it on two nodes and half on three; {@code -Dseed} repeats what was done, as far as it does not depend on who leads.
  * With {@code -Dhandover.soak.store=voters} there is no ZooKeeper, and all the time is spent on three nodes that are the voters.
  * The summary is in {@code target/soak-summary.md}.
  */
+@Tag(Tier.LONG)
 class SoakIT {
     private static final Duration TIME = Duration.ofSeconds(Long.getLong("handover.soak.seconds", 20));
     private static final Duration START_AND_END = Duration.ofMinutes(8).multipliedBy(SoakFault.SLOWER);
     private static final SoakSummary SUMMARY = new SoakSummary();
 
-    private final SoakStore store = SoakStore.named(System.getProperty(SoakStore.PROPERTY, "zookeeper"));
+    private static final SoakStore STORE = SoakStore.named(System.getProperty(SoakStore.PROPERTY, "zookeeper"));
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
@@ -35,27 +37,21 @@ class SoakIT {
         System.out.println(SUMMARY);
     }
 
-    @Test
-    @Tag(Tier.LONG)
-    void shouldLoseNothingWithTwoNodesWhateverHappens() {
-        assumeTrue(store == SoakStore.ZOOKEEPER, "two nodes cannot be the voters");
-        soak(2);
+    /** Two nodes cannot be the voters. */
+    static List<Integer> sizes() {
+        return STORE == SoakStore.VOTERS ? List.of(3) : List.of(2, 3);
     }
 
-    @Test
-    @Tag(Repetitions.TAG)
-    void shouldLoseNothingWithThreeNodesWhateverHappens() {
-        soak(3);
-    }
-
-    private void soak(int nodes) {
-        long seed = Long.getLong("seed", System.nanoTime());
+    @ParameterizedTest(name = "{0} nodes")
+    @MethodSource("sizes")
+    void shouldLoseNothingWhateverHappens(int nodes) {
+        long seed = Repetitions.seed();
         SystemTest.LOG.info("{} nodes in {}, -Dseed={}", nodes, directory, seed);
-        Duration time = store == SoakStore.VOTERS ? TIME : TIME.dividedBy(2);
+        Duration time = TIME.dividedBy(sizes().size());
         assertTimeoutPreemptively(
                 time.plus(START_AND_END),
                 () -> {
-                    try (Soak soak = new Soak(directory, nodes, store, seed, time, SUMMARY)) {
+                    try (Soak soak = new Soak(directory, nodes, STORE, seed, time, SUMMARY)) {
                         soak.run();
                     }
                 },

@@ -17,8 +17,8 @@ class StopIT extends SystemTest {
             assertThat(Duration.ofNanos(System.nanoTime() - from))
                     .as("time to exit")
                     .isLessThan(Duration.ofSeconds(5));
-            cluster.awaitOtherLeader(leader, SOON);
-            load.awaitWrites(200, SOON);
+            cluster.awaitOtherLeader(leader);
+            load.awaitWrites(200);
             assertGap(load, from, TAKE_OVER);
             assertThat(load.history().uncertain())
                     .as("commands whose outcome nobody knows")

@@ -24,9 +24,6 @@ import org.slf4j.LoggerFactory;
 abstract class SystemTest {
     static final Logger LOG = LoggerFactory.getLogger(SystemTest.class);
 
-    /** For what ends by itself, on a machine with much other work too, where the start of a server alone has taken 25 s. */
-    static final Duration SOON = Duration.ofSeconds(60);
-
     /** No command takes longer on a server that runs. */
     static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(3);
 
@@ -47,7 +44,7 @@ abstract class SystemTest {
     void remember(TestInfo info) {
         name = getClass().getSimpleName() + "."
                 + info.getTestMethod().orElseThrow().getName();
-        seed = Long.getLong("seed", System.nanoTime());
+        seed = Repetitions.seed();
         LOG.info("{} in {}, -Dseed={}", name, directory, seed);
     }
 
@@ -118,7 +115,7 @@ abstract class SystemTest {
         for (KvNode node : dead) {
             node.awaitReady();
         }
-        cluster.awaitInSync(cluster.nodes().size(), SOON);
+        cluster.awaitInSync(cluster.nodes().size());
     }
 
     /** Writes have gone on since then, with no longer gap than that. */

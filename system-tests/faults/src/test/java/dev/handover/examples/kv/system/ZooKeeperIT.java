@@ -2,6 +2,8 @@ package dev.handover.examples.kv.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
+import dev.handover.Repetitions;
 import dev.handover.Tier;
 import dev.handover.examples.kv.KvNode;
 import dev.handover.examples.kv.RawClient;
@@ -14,7 +16,7 @@ class ZooKeeperIT extends SystemTest {
     /** Longer than ZooKeeper's session time-out of 10 s. */
     private static final Duration AWAY = Duration.ofSeconds(12);
 
-    private static final Duration NO_PAUSE = Duration.ofMillis(1500);
+    private static final Duration NO_PAUSE = Duration.ofMillis(Repetitions.of(4000, 1500));
 
     @Test
     @Tag(Tier.LONG)
@@ -33,19 +35,20 @@ class ZooKeeperIT extends SystemTest {
             assertThat(leader.info().get("epoch")).as("nothing has changed").isEqualTo(epoch);
             long from = System.nanoTime();
             leader.kill(); // ZooKeeper works for them again
-            cluster.awaitOtherLeader(leader, SOON);
-            load.awaitWrites(200, SOON);
-            assertGap(load, from, SOON);
+            cluster.awaitOtherLeader(leader);
+            load.awaitWrites(200);
+            assertGap(load, from, Await.LIMIT);
             assertNobodyHung(load);
         });
     }
 
     @Test
+    @Tag(Repetitions.TAG)
     void shouldFailFastWhenTheLeaderDiesWhileZooKeeperIsAway() throws Exception {
         play((cluster, load) -> {
             long from = System.nanoTime();
             cluster.zooKeeper().kill();
-            load.awaitWrites(1000, SOON);
+            load.awaitWrites(1000);
             assertGap(load, from, NO_PAUSE);
 
             KvNode leader = cluster.leader();
@@ -66,9 +69,9 @@ class ZooKeeperIT extends SystemTest {
 
             from = System.nanoTime();
             cluster.startZooKeeper();
-            cluster.awaitOtherLeader(leader, SOON);
-            load.awaitWrites(200, SOON);
-            assertGap(load, from, SOON);
+            cluster.awaitOtherLeader(leader);
+            load.awaitWrites(200);
+            assertGap(load, from, Await.LIMIT);
             assertNobodyHung(load);
         });
     }
