@@ -3,13 +3,12 @@ package dev.handover.examples.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.examples.demo.FakeServer.Deed;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -127,7 +126,7 @@ class AccountingTest {
         try (FakeServer other = new FakeServer();
                 Load apart = new Load(List.of(one.address(), other.address()), 0, 0)) {
             apart.start();
-            await(() -> apart.acknowledged().total() > 10);
+            Await.until("some writes", () -> apart.acknowledged().total() > 10);
             apart.stop();
             assertThat(apart.audit().lost()).as("lost on the worst node").hasSizeGreaterThan(10);
         }
@@ -139,17 +138,11 @@ class AccountingTest {
         load.stop();
     }
 
-    private void awaitWrites(int more) throws InterruptedException {
+    private void awaitWrites(int more) {
         long from = load.acknowledged().total();
-        await(() -> load.acknowledged().total() >= from + more);
-    }
-
-    private void await(java.util.function.BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-        while (!condition.getAsBoolean()) {
+        Await.until(more + " more writes", () -> {
             load.check();
-            assertThat(System.nanoTime() - deadline).as("waited too long").isNegative();
-            TimeUnit.MILLISECONDS.sleep(1);
-        }
+            return load.acknowledged().total() >= from + more;
+        });
     }
 }

@@ -2,14 +2,16 @@ package dev.handover.examples.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.Tier;
-import java.io.File;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -33,22 +35,18 @@ class DemoIT {
     @TempDir
     Path directory;
 
-    private final List<Process> started = new ArrayList<>();
+    private final List<Child> started = new ArrayList<>();
 
     @AfterEach
     void killWhatIsLeft() {
-        for (Process process : started) {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
-        }
+        started.forEach(Child::close);
     }
 
     @Test
     void shouldLoseNothingInOneRoundAndLeaveNothingBehind() throws Exception {
-        Process demo = demo("--rounds", "1", "--writers", "8", "--plain");
-        assertThat(demo.waitFor(120, TimeUnit.SECONDS)).isTrue();
-        List<String> lines = Files.readAllLines(output());
-        assertThat(demo.exitValue()).as(String.join("\n", lines)).isZero();
+        Child demo = demo("--rounds", "1", "--writers", "8", "--plain");
+        assertThat(demo.awaitExit()).as("%s", demo).isZero();
+        List<String> lines = demo.lines();
         Matcher summary = SUMMARY.matcher(lines.get(lines.size() - 1));
         assertThat(summary.matches()).as(lines.get(lines.size() - 1)).isTrue();
         assertThat(summary.group(1)).isEqualTo("1");
@@ -64,10 +62,9 @@ class DemoIT {
     @Test
     @Tag(Tier.LONG)
     void shouldAlsoRunWithZooKeeper() throws Exception {
-        Process demo = demo("--zookeeper", "--transfer", "--rounds", "1", "--writers", "2", "--plain");
-        assertThat(demo.waitFor(120, TimeUnit.SECONDS)).isTrue();
-        List<String> lines = Files.readAllLines(output());
-        assertThat(demo.exitValue()).as(String.join("\n", lines)).isZero();
+        Child demo = demo("--zookeeper", "--transfer", "--rounds", "1", "--writers", "2", "--plain");
+        assertThat(demo.awaitExit()).as("%s", demo).isZero();
+        List<String> lines = demo.lines();
         assertThat(lines.get(0)).contains("Three kv-servers, one ZooKeeper, 3 writers");
     }
 
@@ -75,10 +72,9 @@ class DemoIT {
     @ValueSource(strings = {"--transfer", "--stop"})
     @Tag(Tier.LONG)
     void shouldFailNoRequestWhenTheLeaderGoesAsPlanned(String kind) throws Exception {
-        Process demo = demo(kind, "--rounds", "1", "--writers", "8", "--plain");
-        assertThat(demo.waitFor(120, TimeUnit.SECONDS)).isTrue();
-        List<String> lines = Files.readAllLines(output());
-        assertThat(demo.exitValue()).as(String.join("\n", lines)).isZero();
+        Child demo = demo(kind, "--rounds", "1", "--writers", "8", "--plain");
+        assertThat(demo.awaitExit()).as("%s", demo).isZero();
+        List<String> lines = demo.lines();
         assertThat(lines.get(lines.size() - 1))
                 .as(String.join("\n", lines))
                 .startsWith("{\"kind\":\"" + kind.substring(2) + "\",\"rounds\":1,\"acknowledged\":")
@@ -89,83 +85,57 @@ class DemoIT {
 
     @Test
     void shouldLeaveNothingBehindWhenItIsInterrupted() throws Exception {
-        Process demo = demo("--rounds", "1000", "--writers", "2", "--plain");
-        awaitOutput(demo, "leader ");
-        List<ProcessHandle> servers = demo.descendants().toList();
+        Child demo = demo("--rounds", "1000", "--writers", "2", "--plain");
+        demo.awaitLine("leader ");
+        List<ProcessHandle> servers = demo.handle().descendants().toList();
         assertThat(servers).isNotEmpty();
-        demo.destroy(); // SIGTERM; Ctrl-C takes the same way
-        assertThat(demo.waitFor(30, TimeUnit.SECONDS)).isTrue();
-        assertThat(demo.exitValue()).isNotZero();
+        demo.terminate(); // SIGTERM; Ctrl-C takes the same way
+        assertThat(demo.awaitExit()).isNotZero();
         for (ProcessHandle server : servers) {
-            server.onExit().get(10, TimeUnit.SECONDS);
+            Await.get(server.onExit());
         }
         assertThat(leftInTemporaryDirectory()).isEmpty();
-        assertThat(Files.readString(output())).doesNotContain("demo: ");
+        assertThat(demo.output()).doesNotContain("demo: ");
     }
 
     @Test
     void shouldTakeItsServersAlongWhenItIsKilled() throws Exception {
-        Process demo = demo("--rounds", "1000", "--writers", "0", "--plain");
-        awaitOutput(demo, "leader ");
-        List<ProcessHandle> children = demo.descendants().toList();
+        Child demo = demo("--rounds", "1000", "--writers", "0", "--plain");
+        demo.awaitLine("leader ");
+        List<ProcessHandle> children = demo.handle().descendants().toList();
         assertThat(children).as("the servers need no other process").hasSize(3);
-        demo.destroyForcibly();
+        demo.kill();
         for (ProcessHandle server : children) {
-            server.onExit().get(10, TimeUnit.SECONDS);
+            Await.get(server.onExit());
         }
     }
 
     @Test
     void shouldExplainWrongOptions() throws Exception {
-        Process demo = demo("--rounds", "many");
-        assertThat(demo.waitFor(30, TimeUnit.SECONDS)).isTrue();
-        assertThat(demo.exitValue()).isEqualTo(2);
-        assertThat(Files.readString(output())).contains("--rounds 'many'", "usage: demo");
+        Child demo = demo("--rounds", "many");
+        assertThat(demo.awaitExit()).isEqualTo(2);
+        assertThat(demo.output()).contains("--rounds 'many'", "usage: demo");
     }
 
     @Test
     void shouldSayWhyItFailed() throws Exception {
         Path jar = directory.resolve("no-server.jar");
         Files.copy(JAR, jar); // its main class does not know a server's options
-        Process demo = demo("--kv-server", jar.toString(), "--plain");
-        assertThat(demo.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(demo.exitValue()).isEqualTo(1);
-        assertThat(Files.readString(output()))
+        Child demo = demo("--kv-server", jar.toString(), "--plain");
+        assertThat(demo.awaitExit()).isEqualTo(1);
+        assertThat(demo.output())
                 .contains("ended by itself before it served", "unknown option '--id'", "data and logs are in ");
         assertThat(leftInTemporaryDirectory()).hasSize(1);
     }
 
-    private Path output() {
-        return directory.resolve("output");
-    }
-
-    private Process demo(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                System.getProperty("java.home") + File.separator + "bin" + File.separator + "java",
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Djava.io.tmpdir=" + Files.createDirectories(directory.resolve("tmp")),
-                "-jar",
-                JAR.toString()));
-        command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output().toFile())
+    private Child demo(String... arguments) throws IOException {
+        Path temporary = Files.createDirectories(directory.resolve("tmp"));
+        Child demo = Program.java("-Xmx256m", "-Djava.io.tmpdir=" + temporary, "-jar", JAR.toString())
+                .with(arguments)
+                .limit(Duration.ofMinutes(2))
                 .start();
-        started.add(process);
-        return process;
-    }
-
-    private void awaitOutput(Process demo, String text) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
-        while (!Files.readString(output()).contains(text)) {
-            assertThat(demo.isAlive()).as(Files.readString(output())).isTrue();
-            assertThat(System.nanoTime() - deadline)
-                    .as("waited too long for '" + text + "'")
-                    .isNegative();
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
+        started.add(demo);
+        return demo;
     }
 
     private List<Path> leftInTemporaryDirectory() throws IOException {

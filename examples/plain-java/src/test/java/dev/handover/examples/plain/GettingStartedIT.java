@@ -1,8 +1,8 @@
 package dev.handover.examples.plain;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import dev.handover.ProjectFiles;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class GettingStartedIT {
-    private static final Path PROJECT = Path.of("../..").toAbsolutePath().normalize();
     private static final Pattern STEP = Pattern.compile(
             "(?:Save this as `([^`]+)`[^\\n]*:\\n\\n)?```(?:sh|xml|java|properties)\\n(.*?)```", Pattern.DOTALL);
     /** What the page says that a command prints. */
@@ -42,23 +41,21 @@ class GettingStartedIT {
 
     @BeforeEach
     void begin() throws IOException {
-        assumeFalse(
-                System.getProperty("maven.offline").endsWith("true"),
-                "Maven is offline, and the page's project may need plugins that were not downloaded yet");
+
         Path copy = Files.createDirectories(directory.resolve("handover"));
         copyProject(copy);
         shell = new ManualShell(copy, "exec mvn -Dmaven.repo.local='" + repository() + "' \"$@\"");
     }
 
     private static void copyProject(Path copy) throws IOException {
-        try (Stream<Path> found = Files.walk(PROJECT, 1)) {
+        try (Stream<Path> found = Files.walk(ProjectFiles.ROOT, 1)) {
             for (Path part : found.filter(path -> path.getFileName().toString().matches("pom.xml|\\.mvn|ha-.*"))
                     .toList()) {
                 copy(part, copy.resolve(part.getFileName()));
             }
         }
         for (String module : List.of("examples", "jmh")) { // Maven reads their POMs
-            copy(PROJECT.resolve(module), copy.resolve(module));
+            copy(ProjectFiles.ROOT.resolve(module), copy.resolve(module));
         }
     }
 
@@ -125,7 +122,7 @@ class GettingStartedIT {
 
     private void followGettingStarted() throws Exception {
         Path tickets = directory.resolve("tickets");
-        Matcher step = STEP.matcher(Files.readString(PROJECT.resolve("docs/getting-started.md")));
+        Matcher step = STEP.matcher(ProjectFiles.page("getting-started.md"));
         int answers = 0;
         while (step.find()) {
             String text = step.group(2);

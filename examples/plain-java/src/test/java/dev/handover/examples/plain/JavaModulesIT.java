@@ -2,13 +2,13 @@ package dev.handover.examples.plain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.ProjectFiles;
+import dev.handover.harness.Program;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -18,9 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The program of the README runs as the module that docs/deployment.md describes. Needs the jars, not their classes. */
 @Timeout(120)
 class JavaModulesIT {
-    private static final Path PROJECT = Path.of("../..").toAbsolutePath().normalize();
-    private static final Pattern PROGRAM =
-            Pattern.compile("```java\\n([^`]*?public class Tickets \\{.*?)```", Pattern.DOTALL);
+
     private static final Pattern MODULE = Pattern.compile("```java\\n(module tickets \\{.*?)```", Pattern.DOTALL);
     private static final Pattern COMMAND = Pattern.compile("```sh\\n(java -p .*?)\\n```", Pattern.DOTALL);
     private static final Pattern VOTERS = Pattern.compile("voters\\(\"[^\"]*\"\\)");
@@ -30,11 +28,11 @@ class JavaModulesIT {
 
     @Test
     void shouldRunAsAModule() throws Exception {
-        String page = Files.readString(PROJECT.resolve("docs/deployment.md"));
+        String page = ProjectFiles.page("deployment.md");
         sortJars();
         Path sources = Files.createDirectories(directory.resolve("source/tickets"));
         Files.writeString(sources.resolveSibling("module-info.java"), only(MODULE, page));
-        String program = only(PROGRAM, Files.readString(PROJECT.resolve("README.md")));
+        String program = ReadmeSnippetTest.program();
         Files.writeString(
                 sources.resolve("Tickets.java"),
                 "package tickets;\n"
@@ -42,9 +40,10 @@ class JavaModulesIT {
                                 .replaceFirst("voters(\"self\")") // one instance, which sells one ticket
                                 .replace("Thread.sleep(1000);", "System.exit(0);"));
 
-        run("javac -proc:none -encoding UTF-8 -p modules -cp 'libraries/*' -d target/classes"
-                + " source/module-info.java source/tickets/Tickets.java");
-        assertThat(run(only(COMMAND, page) + " a 0")).contains("a sees {a=1}");
+        typed("javac -proc:none -encoding UTF-8 -p modules -cp 'libraries/*' -d target/classes"
+                        + " source/module-info.java source/tickets/Tickets.java")
+                .succeed();
+        assertThat(typed(only(COMMAND, page) + " a 0").succeed()).contains("a sees {a=1}");
     }
 
     /** As the page says: Handover's are modules, all others are not. */
@@ -68,22 +67,10 @@ class JavaModulesIT {
         return found.group(1);
     }
 
-    private String run(String command) throws Exception {
-        Path output = directory.resolve("output");
-        ProcessBuilder shell = new ProcessBuilder(List.of("sh", "-c", "exec " + command))
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile());
-        String tools = Path.of(System.getProperty("java.home"), "bin").toString();
-        shell.environment().merge("PATH", tools, (path, first) -> first + File.pathSeparator + path);
-        Process process = shell.start();
-        try {
-            assertThat(process.waitFor(60, TimeUnit.SECONDS)).as(command).isTrue();
-            String text = Files.readString(output);
-            assertThat(process.exitValue()).as("%s%n%s", command, text).isZero();
-            return text;
-        } finally {
-            process.destroyForcibly();
-        }
+    /** Returns a command of the page, with the tools of this JDK. */
+    private Program typed(String command) {
+        return Program.bash("exec " + command)
+                .in(directory)
+                .firstInPath(Path.of(Program.JAVA).getParent());
     }
 }

@@ -2,6 +2,7 @@ package dev.handover.examples.plain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.ProjectFiles;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.URI;
@@ -21,7 +22,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The whole programs in the manual compile. */
 class ManualProgramsTest {
-    private static final Path PROJECT = Path.of("../..").toAbsolutePath().normalize();
     private static final Pattern CODE = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL);
     private static final Pattern MAIN_CLASS =
             Pattern.compile("public class (\\w+) \\{.*static void main", Pattern.DOTALL);
@@ -46,8 +46,8 @@ class ManualProgramsTest {
     }
 
     static List<Program> programs() throws IOException {
-        try (Stream<Path> docs = Files.list(PROJECT.resolve("docs"))) {
-            List<Program> programs = Stream.concat(Stream.of(PROJECT.resolve("README.md")), docs)
+        try (Stream<Path> docs = Files.list(ProjectFiles.ROOT.resolve("docs"))) {
+            List<Program> programs = Stream.concat(Stream.of(ProjectFiles.ROOT.resolve("README.md")), docs)
                     .filter(page -> page.toString().endsWith(".md"))
                     .sorted()
                     .flatMap(ManualProgramsTest::programs)

@@ -3,17 +3,16 @@ package dev.handover.examples.plain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.FreePort;
-import java.io.BufferedReader;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import java.io.IOException;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /** A shell in which tests type what a page of the manual says. Only the ports are others. */
@@ -22,9 +21,7 @@ final class ManualShell implements AutoCloseable {
     private static final String END = "exit code ";
 
     private final Map<String, String> ports = new TreeMap<>();
-    private final Process shell;
-    private final Writer input;
-    private final BufferedReader output;
+    private final Child shell;
 
     /**
      * Starts bash.
@@ -35,12 +32,12 @@ final class ManualShell implements AutoCloseable {
         Path bin = Files.createTempDirectory(directory, "bin");
         Path maven = Files.writeString(bin.resolve("mvn"), "#!/bin/sh\nPATH=${PATH#*:}\n" + mvn + "\n");
         assertThat(maven.toFile().setExecutable(true)).isTrue();
-        ProcessBuilder bash = new ProcessBuilder("bash").directory(directory.toFile());
-        bash.environment().merge("PATH", bin.toString(), (path, first) -> first + ":" + path);
-        bash.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"); // half the processor time
-        shell = bash.redirectErrorStream(true).start();
-        input = shell.outputWriter(StandardCharsets.UTF_8);
-        output = shell.inputReader(StandardCharsets.UTF_8);
+        shell = Program.of("bash")
+                .in(directory)
+                .firstInPath(bin)
+                .env("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1") // half the processor time
+                .limit(Duration.ofMinutes(10)) // Maven builds the libraries without output
+                .start();
     }
 
     /** Returns the text with free ports. */
@@ -54,9 +51,8 @@ final class ManualShell implements AutoCloseable {
     }
 
     /** Runs commands, which must succeed, and returns what was printed meanwhile. */
-    List<String> run(String commands) throws IOException {
-        input.write("{\n" + adapted(commands) + "\n} < /dev/null\nprintf '\\n" + END + "%s\\n' $?\n");
-        input.flush();
+    List<String> run(String commands) {
+        shell.writeLine("{\n" + adapted(commands) + "\n} < /dev/null\nprintf '\\n" + END + "%s\\n' $?");
         List<String> printed = new ArrayList<>();
         for (String line = readLine(); ; line = readLine()) {
             if (line.startsWith(END)) {
@@ -68,20 +64,12 @@ final class ManualShell implements AutoCloseable {
     }
 
     /** Returns the next line that a command in the background prints. */
-    String readLine() throws IOException {
-        String line = output.readLine();
-        assertThat(line).as("the shell goes on").isNotNull();
-        return line;
+    String readLine() {
+        return shell.nextLine();
     }
 
     @Override
     public void close() {
-        shell.descendants().forEach(ProcessHandle::destroyForcibly);
-        shell.destroyForcibly();
-        try {
-            shell.waitFor(20, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        shell.close();
     }
 }

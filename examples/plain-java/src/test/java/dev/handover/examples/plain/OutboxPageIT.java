@@ -2,12 +2,14 @@ package dev.handover.examples.plain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.ProjectFiles;
+import dev.handover.harness.Program;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,9 +32,9 @@ class OutboxPageIT {
     void shouldDeliverEachMailOnceInTwoRuns() throws Exception {
         compile();
 
-        List<MatchResult> mails = new ArrayList<>(run());
+        List<MatchResult> mails = new ArrayList<>(runShop());
         assertThat(mails).hasSize(2);
-        mails.addAll(run());
+        mails.addAll(runShop());
 
         assertThat(mails)
                 .extracting(mail -> mail.group(2))
@@ -49,7 +51,7 @@ class OutboxPageIT {
     private void compile() throws Exception {
         List<String> arguments = new ArrayList<>(
                 List.of("-proc:none", "-encoding", "UTF-8", "-d", directory.toString(), "-classpath", CLASS_PATH));
-        Matcher code = CODE.matcher(Files.readString(Path.of("../../docs/outbox.md")));
+        Matcher code = CODE.matcher(ProjectFiles.page("outbox.md"));
         while (code.find()) {
             arguments.add(Files.writeString(directory.resolve(code.group(2) + ".java"), code.group(1))
                     .toString());
@@ -58,26 +60,11 @@ class OutboxPageIT {
                 .isZero();
     }
 
-    private List<MatchResult> run() throws Exception {
-        Path output = directory.resolve("output");
-        Process shop = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-classpath",
-                        directory + File.pathSeparator + CLASS_PATH,
-                        "Shop")
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            boolean ended = shop.waitFor(120, TimeUnit.SECONDS);
-            String text = Files.readString(output);
-            assertThat(ended).as(text).isTrue();
-            assertThat(shop.exitValue()).as(text).isZero();
-            return MAIL.matcher(text).results().toList();
-        } finally {
-            shop.destroyForcibly();
-        }
+    private List<MatchResult> runShop() {
+        String output = Program.java("-classpath", directory + File.pathSeparator + CLASS_PATH, "Shop")
+                .in(directory)
+                .limit(Duration.ofMinutes(2))
+                .succeed();
+        return MAIL.matcher(output).results().toList();
     }
 }

@@ -2,6 +2,7 @@ package dev.handover.examples.plain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.ProjectFiles;
 import dev.handover.Tier;
 import java.io.File;
 import java.io.IOException;
@@ -26,9 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Does what the README says first. {@link GettingStartedIT} also builds the libraries as it says. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReadmeSnippetTest {
-    private static final Path README = Path.of("../../README.md");
+    private static final Path README = ProjectFiles.ROOT.resolve("README.md");
     private static final Pattern PROGRAM =
-            Pattern.compile("`(Tickets.java)`[^\\n]*:\\n\\n```java\\n(.*?)```", Pattern.DOTALL);
+            Pattern.compile("```java\\n([^`]*?class Tickets\\b.*?)```(.*?)(?:\\n## Use it|\\z)", Pattern.DOTALL);
     private static final Pattern COMMANDS = Pattern.compile("```sh\\n(.*?)\\n```", Pattern.DOTALL);
     private static final Pattern SEEN = Pattern.compile("(\\w) sees \\{(.*)}");
     private static final List<String> INSTANCES = List.of("a", "b", "c");
@@ -36,7 +37,7 @@ class ReadmeSnippetTest {
 
     @Test
     void shouldHaveAProgramOfAtMostTwentyLines() throws IOException {
-        assertThat(program().group(2).lines()).hasSizeLessThanOrEqualTo(20);
+        assertThat(program().lines()).hasSizeLessThanOrEqualTo(20);
     }
 
     @Test
@@ -48,7 +49,13 @@ class ReadmeSnippetTest {
         }
     }
 
-    private static Matcher program() throws IOException {
+    /** Returns the source of {@code Tickets}. */
+    static String program() throws IOException {
+        return section().group(1);
+    }
+
+    /** Returns the program as group 1, and the rest of its section as group 2. */
+    private static Matcher section() throws IOException {
         Matcher program = PROGRAM.matcher(Files.readString(README));
         assertThat(program.find()).isTrue();
         return program;
@@ -56,9 +63,8 @@ class ReadmeSnippetTest {
 
     /** Follows the README in a directory in which its first command works, and kills these instances in turn. */
     static void survivesKills(ManualShell shell, Path directory, List<String> victims) throws IOException {
-        Matcher program = program();
-        Files.writeString(directory.resolve(program.group(1)), shell.adapted(program.group(2)));
-        List<String> commands = COMMANDS.matcher(Files.readString(README))
+        Files.writeString(directory.resolve("Tickets.java"), shell.adapted(program()));
+        List<String> commands = COMMANDS.matcher(section().group(2))
                 .results()
                 .map(block -> block.group(1))
                 .toList();
@@ -113,7 +119,7 @@ class ReadmeSnippetTest {
         }
 
         /** Waits until each of these has counted on, and sees all that any instance has printed so far. */
-        void awaitProgress(ManualShell shell, List<String> running) throws IOException {
+        void awaitProgress(ManualShell shell, List<String> running) {
             Map<String, Long> before = new HashMap<>();
             seen.values().forEach(map -> map.forEach((name, count) -> before.merge(name, count, Math::max)));
             for (String viewer : running) {

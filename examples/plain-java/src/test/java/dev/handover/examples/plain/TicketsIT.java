@@ -9,10 +9,10 @@ import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Failure;
 import dev.handover.continuity.Proof;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.admin.VoterClient;
-import java.io.BufferedReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -40,13 +40,11 @@ class TicketsIT {
     private final Map<String, Long> processes = new HashMap<>();
     private final SortedSet<Integer> drawn = new TreeSet<>();
     private int deaths;
-    private Process program;
-    private BufferedReader output;
+    private Child program;
 
     @AfterEach
-    void end() throws InterruptedException {
-        program.descendants().forEach(ProcessHandle::destroyForcibly);
-        program.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
+    void end() {
+        program.close();
     }
 
     @Test
@@ -55,16 +53,10 @@ class TicketsIT {
         Path errors = directory.resolve("errors");
         String voters = "a=127.0.0.1:" + FreePort.next() + ",b=127.0.0.1:" + FreePort.next() + ",c=127.0.0.1:"
                 + FreePort.next();
-        program = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Tickets.class.getName(),
-                        directory.toString(),
-                        voters)
-                .redirectError(errors.toFile())
+        program = Program.java(Tickets.class)
+                .with(directory.toString(), voters)
+                .errorsTo(errors)
                 .start();
-        output = program.inputReader(StandardCharsets.UTF_8);
         Map<String, String> leaders = new HashMap<>();
         while (!(leaders.size() == 3 && Set.copyOf(leaders.values()).size() == 1)) {
             next(leaders);
@@ -97,8 +89,7 @@ class TicketsIT {
         try (ConfigurationStore store =
                 VoterClient.connect(NettyTransport.listen("127.0.0.1", 0), "default", voters, Duration.ofSeconds(20))) {
             List<Failure> survived = List.of(Failure.HAND_OVER, Failure.KILLED);
-            Await.until(
-                    Duration.ofSeconds(30), () -> survived + " are recorded", () -> survived.equals(measured(store)));
+            Await.until(survived + " are recorded", () -> survived.equals(measured(store)));
         }
         shouldEndInOrder(errors);
     }
@@ -116,21 +107,20 @@ class TicketsIT {
 
     /** With all its processes, and without a stack trace. */
     private void shouldEndInOrder(Path errors) throws Exception {
-        List<ProcessHandle> started = program.descendants().toList();
+        List<ProcessHandle> started = program.handle().descendants().toList();
         assertThat(started).hasSizeGreaterThanOrEqualTo(3);
-        program.destroy();
-        assertThat(program.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(program.exitValue()).as("that of SIGTERM").isEqualTo(143);
+        program.terminate();
+
+        assertThat(program.awaitExit()).as("that of SIGTERM").isEqualTo(143);
         for (ProcessHandle process : started) {
-            process.onExit().get(60, TimeUnit.SECONDS);
+            Await.get(process.onExit());
         }
         assertThat(errors).content().doesNotContain("Exception");
     }
 
     /** Takes a line; no ticket may be drawn twice. */
-    private void next(Map<String, String> leaders) throws Exception {
-        String line = output.readLine();
-        assertThat(line).as("the program goes on; drawn: %s", drawn).isNotNull();
+    private void next(Map<String, String> leaders) {
+        String line = program.nextLine();
         Matcher ticket = DREW.matcher(line);
         Matcher started = STARTED.matcher(line);
         if (ticket.matches()) {

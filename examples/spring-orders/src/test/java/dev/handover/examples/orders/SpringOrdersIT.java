@@ -1,12 +1,11 @@
 package dev.handover.examples.orders;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.handover.Await;
 import dev.handover.Tier;
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +16,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,10 +37,7 @@ class SpringOrdersIT {
     @Tag(Tier.LONG)
     @Timeout(480)
     void shouldFailNoRequestInARollingRestartAndLoseNothingWhenTheLeaderIsKilled() throws Exception {
-        assumeTrue(
-                Stream.of(System.getenv("PATH").split(":"))
-                        .anyMatch(path -> Files.isExecutable(Path.of(path, "haproxy"))),
-                "haproxy is not installed; apt-get install haproxy");
+
         try (Company company = new Company(directory)) {
             company.startSurroundings();
             for (String name : Company.NAMES) {
@@ -56,7 +51,7 @@ class SpringOrdersIT {
 
             phase("all are in sync");
             List<Thread> clients = clients(company);
-            Company.await("orders are taken", () -> acknowledged.size() > 20);
+            Await.until("orders are taken", Company.LONG, () -> acknowledged.size() > 20);
             for (String name : Company.NAMES) {
                 company.stop(name);
                 phase(name + " has stopped");
@@ -66,7 +61,7 @@ class SpringOrdersIT {
                 phase(name + " is back");
             }
             int before = acknowledged.size();
-            Company.await("orders are taken after the restarts", () -> acknowledged.size() > before + 20);
+            Await.until("orders are taken after the restarts", Company.LONG, () -> acknowledged.size() > before + 20);
             System.out.printf(
                     "rolling restart of three: %d orders taken, %d failed%n", acknowledged.size(), failures.size());
             assertThat(failures).isEmpty();
@@ -75,17 +70,18 @@ class SpringOrdersIT {
             assertThat(leader).isNotNull();
             company.kill(leader);
             int killed = acknowledged.size();
-            Company.await("orders are taken after the kill", () -> acknowledged.size() > killed + 20);
+            Await.until("orders are taken after the kill", Company.LONG, () -> acknowledged.size() > killed + 20);
             stop.set(true);
             for (Thread client : clients) {
-                client.join();
+                Await.until(client.getName() + " ends", () -> !client.isAlive());
             }
             System.out.printf(
                     "leader killed: %d orders taken in all, %d unanswered%n", acknowledged.size(), failures.size());
 
             phase("the leader was killed");
             assertThat(ids(company.orders())).containsAll(acknowledged);
-            Company.await("everything is shipped", () -> shipped(company).containsAll(acknowledged));
+            Await.despiteExceptions("everything is shipped", Company.LONG, () -> shipped(company)
+                    .containsAll(acknowledged));
             phase("everything is shipped");
             assertThat(company.shipped().lines().map(line -> line.split(" ")[1]).distinct())
                     .as("epochs of leaders that shipped")

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.netty.NettyTransport;
@@ -58,14 +59,13 @@ class ShopRulesTest {
             try (HaNode node = start()) {
                 OrderBook book = new OrderBook();
                 ReplicatedLog log = node.join(GroupId.of("orders"), book);
-                log.awaitInSync(LONG).get();
+                Await.get(log.awaitInSync(LONG));
 
-                byte[] answer =
-                        log.submit(OrderBook.command("anna-1", confirmation)).get();
+                byte[] answer = Await.get(log.submit(OrderBook.command("anna-1", confirmation)));
 
                 assertThat(new String(answer, UTF_8)).isEqualTo("order 1: assam");
                 assertThat(book.outbox().backlog().messages()).isEqualTo(1);
-                log.snapshot().get();
+                Await.get(log.snapshot());
             }
         }
     }

@@ -3,13 +3,13 @@ package dev.handover.examples.teashop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.FreePort;
-import java.io.File;
+import dev.handover.harness.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -59,30 +59,22 @@ class TeaShopIT {
     private List<String> run(String script) throws Exception {
         Path target = Files.createDirectory(directory.resolve("target"));
         Files.copy(Path.of("target/tea-shop.jar"), target.resolve("tea-shop.jar"));
-        Path output = directory.resolve("output");
-        ProcessBuilder bash = new ProcessBuilder("bash", "-c", script)
-                .directory(directory.toFile())
-                .redirectOutput(output.toFile())
-                .redirectError(directory.resolve("shell.log").toFile());
-        String tools = Path.of(System.getProperty("java.home"), "bin").toString();
-        bash.environment().merge("PATH", tools, (path, first) -> first + File.pathSeparator + path);
-        bash.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"); // half the processor time
-        Process shell = bash.start();
+        Program bash = Program.bash(script)
+                .in(directory)
+                .errorsTo(directory.resolve("shell.log"))
+                .firstInPath(Path.of(Program.JAVA).getParent())
+                .env("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1") // half the processor time
+                .limit(Duration.ofMinutes(3));
         try {
-            boolean ended = shell.waitFor(180, TimeUnit.SECONDS);
-            assertThat(ended && shell.exitValue() == 0)
-                    .as("%s%s", Files.readString(output), logs())
-                    .isTrue();
-            return Files.readAllLines(output);
-        } finally {
-            shell.descendants().forEach(ProcessHandle::destroyForcibly);
-            shell.destroyForcibly();
+            return bash.succeed().lines().toList();
+        } catch (AssertionError e) {
+            throw new AssertionError(e.getMessage() + "\n" + logs(), e);
         }
     }
 
     private String logs() throws Exception {
         StringBuilder logs = new StringBuilder();
-        for (String name : List.of("shell.log", "a.log", "b.log", "c.log")) {
+        for (String name : List.of("a.log", "b.log", "c.log")) {
             if (Files.exists(directory.resolve(name))) {
                 logs.append(name).append(":\n").append(Files.readString(directory.resolve(name)));
             }
