@@ -1,10 +1,7 @@
 package dev.handover.compatibility;
 
 import dev.handover.examples.admin.AdminMain;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
+import dev.handover.harness.Program;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -19,7 +16,7 @@ final class AdminHelp {
     private AdminHelp() {}
 
     /** Lines such as {@code log dump --from}. */
-    static SortedSet<String> options() throws IOException, InterruptedException {
+    static SortedSet<String> options() {
         SortedSet<String> options = new TreeSet<>();
         Matcher command = COMMAND.matcher(help(List.of()));
         while (command.find()) {
@@ -32,22 +29,7 @@ final class AdminHelp {
         return options;
     }
 
-    private static String help(List<String> command) throws IOException, InterruptedException {
-        List<String> line = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                AdminMain.class.getName()));
-        line.addAll(command);
-        line.add("--help");
-        Process process = new ProcessBuilder(line)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        String help = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-            throw new IOException(line + " has failed: " + help);
-        }
-        return help;
+    private static String help(List<String> command) {
+        return Program.java(AdminMain.class).with(command).with("--help").succeed();
     }
 }

@@ -2,6 +2,7 @@ package dev.handover.compatibility;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import dev.handover.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -42,16 +43,12 @@ final class CountingClient implements AutoCloseable {
     }
 
     /** Waits until as many further commands are acknowledged. */
-    void await(int more) throws InterruptedException {
-        long deadline = System.nanoTime() + SECONDS.toNanos(LIMIT);
+    void await(int more) {
         int enough = acknowledged.get() + more;
-        while (acknowledged.get() < enough) {
+        Await.until(() -> enough + " commands are acknowledged, not only " + acknowledged, () -> {
             check();
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("only " + acknowledged + " of " + enough + " commands are acknowledged");
-            }
-            Thread.sleep(5);
-        }
+            return acknowledged.get() >= enough;
+        });
     }
 
     /** Ends when everything is answered, and returns how many commands there were. */

@@ -2,8 +2,10 @@ package dev.handover.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.netty.NettyTransport;
@@ -18,8 +20,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +32,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A node of an earlier release in a group whose other node delivers messages. It must never apply what notes that. */
 @Timeout(240)
 @ParameterizedClass
-@MethodSource("dev.handover.compatibility.Release#all")
+@MethodSource("dev.handover.compatibility.Release#beforeVoters")
+@Tag(Tier.SYSTEM)
 class OutboxUpgradeTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final GroupId GROUP = GroupId.of("numbers");
@@ -72,20 +75,10 @@ class OutboxUpgradeTest {
         }
     }
 
-    private void awaitDelivered(Mails machine, int count) throws InterruptedException {
-        await(
-                count + " messages are delivered",
+    private void awaitDelivered(Mails machine, int count) {
+        Await.until(
+                () -> count + " messages are delivered: " + delivered,
                 () -> delivered.size() == count && machine.outbox().backlog().messages() == 0);
-    }
-
-    private void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime())
-                    .as("%s; delivered: %s", what, delivered)
-                    .isLessThan(deadline);
-            Thread.sleep(5);
-        }
     }
 
     @Test
@@ -116,9 +109,9 @@ class OutboxUpgradeTest {
             awaitDelivered(machine, 30);
 
             log.transferTo(NodeId.of("earlier")).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-            await("the earlier release leads", earlier::isLeader);
+            Await.until("the earlier release leads", earlier::isLeader);
             submit(log, 30, 50);
-            await("20 messages wait", () -> machine.outbox().backlog().messages() == 20);
+            Await.until("20 messages wait", () -> machine.outbox().backlog().messages() == 20);
             List<Integer> applied = earlier.applied();
             earlier.close();
             submit(log, 50, 60);

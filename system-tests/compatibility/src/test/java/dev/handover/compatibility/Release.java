@@ -61,6 +61,18 @@ record Release(String name) {
         return all().stream().filter(release -> !release.equals(FIRST)).toList();
     }
 
+    /** Returns the releases without voters, shared state, outboxes, spare members and reports of timings. */
+    static List<Release> beforeVoters() {
+        return List.of(FIRST, new Release("preview-2"));
+    }
+
+    /** Returns the releases from preview 3 on. */
+    static List<Release> withVoters() throws IOException {
+        return all().stream()
+                .filter(release -> !beforeVoters().contains(release))
+                .toList();
+    }
+
     Path file(String file) {
         return resource("/released/" + name + "/" + file);
     }

@@ -3,6 +3,7 @@ package dev.handover.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -25,6 +26,7 @@ import java.util.zip.ZipOutputStream;
 import javassist.bytecode.ClassFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -129,6 +131,7 @@ class ReleasedApiTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldKeepTheOptionsOfTheAdministrationTool() throws Exception {
         SortedSet<String> options = AdminHelp.options();
         for (Release release : Release.all()) {

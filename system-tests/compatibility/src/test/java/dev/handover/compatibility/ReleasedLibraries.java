@@ -1,5 +1,6 @@
 package dev.handover.compatibility;
 
+import dev.handover.Await;
 import dev.handover.replication.protocol.FeatureLevels;
 import java.io.IOException;
 import java.net.URL;
@@ -7,9 +8,14 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** The libraries as they were released, beside those of today in the same JVM. All other libraries are shared. */
 final class ReleasedLibraries implements AutoCloseable {
+    /** The classes of the tests that both class loaders use. */
+    private static final Set<String> SHARED =
+            Set.of(Instance.class.getName(), SiteInstance.class.getName(), Await.class.getName());
+
     private final URLClassLoader classes;
 
     ReleasedLibraries(Release release) throws IOException {
@@ -27,6 +33,13 @@ final class ReleasedLibraries implements AutoCloseable {
                 .getDeclaredConstructor(String.class, String.class, String.class, Path.class, int.class);
         constructor.setAccessible(true); // another class loader makes it another package
         return (Instance) constructor.newInstance(name, group, zooKeeper, directory, maxFeatureLevel);
+    }
+
+    SiteInstance startOnSite(String name, int port, String voters, String otherSite, boolean second, Path directory)
+            throws ReflectiveOperationException {
+        var constructor = classes.loadClass(SiteNode.class.getName()).getDeclaredConstructors()[0];
+        constructor.setAccessible(true);
+        return (SiteInstance) constructor.newInstance(name, port, voters, otherSite, second, directory);
     }
 
     /** The level that a group reaches by itself when all of its nodes are of this release. */
@@ -48,7 +61,7 @@ final class ReleasedLibraries implements AutoCloseable {
 
         @Override
         protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-            if (name.startsWith("dev.handover.") && !name.equals(Instance.class.getName())) {
+            if (name.startsWith("dev.handover.") && !SHARED.contains(name)) {
                 throw new ClassNotFoundException(name);
             }
             return super.loadClass(name, resolve);

@@ -2,6 +2,8 @@ package dev.handover.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
+import dev.handover.Tier;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.replication.protocol.FeatureLevels;
 import java.nio.file.Path;
@@ -11,10 +13,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(240)
 @ParameterizedClass
 @MethodSource("dev.handover.compatibility.Release#all")
+@Tag(Tier.SYSTEM)
 class RollingUpgradeTest {
     private static final int DEFAULT = 0;
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -85,7 +88,7 @@ class RollingUpgradeTest {
         assertThat(order).containsExactlyInAnyOrderElementsOf(all);
         assertThat(awaitApplied("b", written)).isEqualTo(order);
         assertThat(awaitApplied("c", written)).isEqualTo(order);
-        await(
+        Await.until(
                 "the group uses the formats of this release",
                 () -> running.get("a").featureLevel() == FeatureLevels.NEWEST);
     }
@@ -114,21 +117,11 @@ class RollingUpgradeTest {
         return new NodeInstance(name, "numbers", zooKeeper.connectString(), directory.resolve(name), maxFeatureLevel);
     }
 
-    private List<Integer> awaitApplied(String name, int count) throws InterruptedException {
+    private List<Integer> awaitApplied(String name, int count) {
         Instance instance = running.get(name);
-        await(
+        Await.until(
                 name + " has applied " + count + " commands",
                 () -> instance.applied().size() >= count);
         return instance.applied();
-    }
-
-    private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("not within " + LIMIT + ": " + what);
-            }
-            Thread.sleep(5);
-        }
     }
 }

@@ -3,6 +3,7 @@ package dev.handover.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Tier;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * they worked in the first release, and still do, beside processes of either release.
  */
 @Timeout(120)
-@Tag("system")
+@Tag(Tier.SYSTEM)
 class SharedNodeIdTest {
     @TempDir
     static Path directory;

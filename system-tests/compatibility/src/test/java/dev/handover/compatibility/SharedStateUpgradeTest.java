@@ -2,8 +2,10 @@ package dev.handover.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.netty.NettyTransport;
@@ -17,11 +19,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +36,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Timeout(240)
 @ParameterizedClass
-@MethodSource("dev.handover.compatibility.Release#all")
+@MethodSource("dev.handover.compatibility.Release#beforeVoters")
+@Tag(Tier.SYSTEM)
 class SharedStateUpgradeTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final GroupId GROUP = GroupId.of("numbers");
@@ -93,22 +95,18 @@ class SharedStateUpgradeTest {
         Numbers numbers = new Numbers();
         ReplicatedLog log = node.join(GROUP, numbers);
         upgraded.put(name, new Upgraded(node, log, numbers, SharedState.join(node)));
-        await(log.awaitInSync(LIMIT));
+        Await.get(log.awaitInSync(LIMIT));
         writeThroughAll();
         return upgraded.get(name).shared;
     }
 
     private void writeThroughAll() throws Exception {
         for (Instance instance : earlier.values()) {
-            await(instance.submit(Numbers.command(written++)));
+            Await.get(instance.submit(Numbers.command(written++)));
         }
         for (Upgraded instance : upgraded.values()) {
-            await(instance.log.submit(Numbers.command(written++)));
+            Await.get(instance.log.submit(Numbers.command(written++)));
         }
-    }
-
-    private static <T> T await(CompletableFuture<T> future) throws Exception {
-        return future.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test
@@ -137,7 +135,7 @@ class SharedStateUpgradeTest {
         for (Upgraded instance : upgraded.values()) {
             assertThat(instance.shared.map("prices").view()).isEqualTo(Map.of("tea", "3.40"));
             assertThat(instance.shared.counter("invoices").get()).isEqualTo(2);
-            assertThat(await(instance.log.read(Consistency.LINEARIZABLE, instance.numbers::applied)))
+            assertThat(Await.get(instance.log.read(Consistency.LINEARIZABLE, instance.numbers::applied)))
                     .isEqualTo(IntStream.range(0, written).boxed().toList());
         }
     }

@@ -2,9 +2,11 @@ package dev.handover.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
@@ -16,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -30,8 +31,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A node of an earlier release would take over alone, so it never meets commits that do not wait for it. */
 @Timeout(240)
 @ParameterizedClass
-@MethodSource("dev.handover.compatibility.Release#all")
-@Tag("system")
+@MethodSource("dev.handover.compatibility.Release#beforeVoters")
+@Tag(Tier.SYSTEM)
 class SpareUpgradeTest {
     private static final GroupId GROUP = GroupId.of("numbers");
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -74,19 +75,22 @@ class SpareUpgradeTest {
         Instance older = older("c");
         older.submit(Numbers.command(0)).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         // The first command loads classes, and a commit that waits 100 ms for a follower removes it for a while.
-        Configuration whole = await(configuration -> configuration.inSync().size() == 3);
+        Configuration whole = Await.value(
+                "three in sync",
+                this::configuration,
+                configuration -> configuration.inSync().size() == 3);
         assertThat(whole.spare()).isZero();
 
         running.remove("c").close();
         today("c", 1);
-        await(configuration -> configuration.commitsWithoutOne());
+        Await.value("a spare member", this::configuration, Configuration::commitsWithoutOne);
 
         running.remove("c").close();
         today("c", 0);
         running.remove("b").close();
         today("b", 0);
         running.remove("a").close();
-        await(configuration -> configuration.spare() == 0);
+        Await.value("no spare member", this::configuration, configuration -> configuration.spare() == 0);
 
         assertThat(older("a").applied()).isEqualTo(List.of(0));
     }
@@ -114,17 +118,5 @@ class SpareUpgradeTest {
                 .get(LIMIT.toSeconds(), TimeUnit.SECONDS)
                 .orElseThrow()
                 .configuration();
-    }
-
-    private Configuration await(Predicate<Configuration> condition) throws Exception {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
-        while (true) {
-            Configuration present = configuration();
-            if (condition.test(present)) {
-                return present;
-            }
-            assertThat(System.nanoTime() - deadline).as("still %s", present).isNegative();
-            Thread.sleep(5);
-        }
     }
 }

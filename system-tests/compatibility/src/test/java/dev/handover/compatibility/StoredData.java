@@ -2,12 +2,14 @@ package dev.handover.compatibility;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.coordination.RecordStore;
 import dev.handover.election.LeaderElection;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
+import dev.handover.harness.Program;
 import dev.handover.leadership.Leadership;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;
@@ -63,17 +65,9 @@ final class StoredData implements AutoCloseable {
     }
 
     /** The epoch in which it leads the election. */
-    long epoch() throws InterruptedException {
-        long deadline = System.nanoTime() + SECONDS.toNanos(LIMIT);
-        while (true) {
-            if (election.current() instanceof Leadership.Leading leading) {
-                return leading.epoch();
-            }
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("does not lead: " + election.current());
-            }
-            Thread.sleep(10);
-        }
+    long epoch() {
+        Leadership leading = Await.value("it leads", election::current, Leadership.Leading.class::isInstance);
+        return ((Leadership.Leading) leading).epoch();
     }
 
     @Override
@@ -103,8 +97,7 @@ final class StoredData implements AutoCloseable {
         }
         Files.writeString(directory.resolve("promised.txt"), written + " " + data.epoch());
         if (arguments[1].equals("killed")) {
-            new ProcessBuilder(
-                            "kill", "-9", String.valueOf(ProcessHandle.current().pid()))
+            Program.of("kill", "-9", String.valueOf(ProcessHandle.current().pid()))
                     .start();
             while (true) {
                 data.write(written++);

@@ -3,6 +3,7 @@ package dev.handover.compatibility;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Tier;
 import dev.handover.coordination.VersionedRecord;
 import dev.handover.netty.ops.OpsServer;
 import dev.handover.ops.OpsModel;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** What a node and a ZooKeeper of any release left on the disk opens whole, and is written on. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class StoredDataTest {
     @TempDir
     Path directory;

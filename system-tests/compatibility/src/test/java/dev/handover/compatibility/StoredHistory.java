@@ -2,6 +2,7 @@ package dev.handover.compatibility;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Role;
@@ -32,7 +33,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -107,7 +107,8 @@ final class StoredHistory implements AutoCloseable {
 
     /** Number of the node that leads. */
     private int leader() throws InterruptedException {
-        await("one node leads", () -> logs.stream().anyMatch(log -> log.status().role() == Role.LEADER));
+        Await.until("one node leads", () -> logs.stream()
+                .anyMatch(log -> log.status().role() == Role.LEADER));
         return logs.get(0).status().role() == Role.LEADER ? 0 : 1;
     }
 
@@ -120,7 +121,7 @@ final class StoredHistory implements AutoCloseable {
     /** Waits until everything that is committed can be restored from the archive. */
     void awaitArchived() throws InterruptedException {
         long last = logs.get(0).status().commitIndex();
-        await("archived up to " + last, () -> nodes.stream().anyMatch(node -> node.archiveStatus(GROUP)
+        Await.until("archived up to " + last, () -> nodes.stream().anyMatch(node -> node.archiveStatus(GROUP)
                 .filter(status -> status.restorableSince() != null)
                 .map(ArchiveStatus::archivedIndex)
                 .filter(index -> index >= last)
@@ -130,16 +131,6 @@ final class StoredHistory implements AutoCloseable {
     /** Lines of the records that the nodes keep. */
     List<String> records() {
         return Continuity.of(nodes.get(0)).export().lines().toList();
-    }
-
-    static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long begun = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - begun > LIMIT.toNanos()) {
-                throw new AssertionError("not within " + LIMIT + ": " + what);
-            }
-            Thread.sleep(10);
-        }
     }
 
     @Override
@@ -165,11 +156,11 @@ final class StoredHistory implements AutoCloseable {
             int half = (BEFORE_THE_ARCHIVE + WRITTEN) / 2;
             history.write(BEFORE_THE_ARCHIVE, half);
             history.transfer();
-            await("the transfer is recorded", () -> !history.records().isEmpty());
+            Await.until("the transfer is recorded", () -> !history.records().isEmpty());
             Continuity.of(history.nodes.get(history.leader()))
                     .drill(DrillKind.HAND_OVER, GROUP)
                     .get(60, SECONDS);
-            await("the drill is recorded", () -> history.records().size() > 1);
+            Await.until("the drill is recorded", () -> history.records().size() > 1);
             history.write(half, WRITTEN);
             history.awaitArchived();
             try (Stream<Path> archived = Files.walk(directory.resolve("archive"))) {
@@ -203,12 +194,12 @@ final class StoredHistory implements AutoCloseable {
     private static void recordElections(String zooKeeper, Path directory) throws Exception {
         LeaderElection second;
         try (LeaderElection first = candidate(zooKeeper, directory, "a")) {
-            await("a leads", first::isLeader);
+            Await.until("a leads", first::isLeader);
             second = candidate(zooKeeper, directory, "b");
         }
         try (second) {
-            await("b leads", second::isLeader);
-            await("the change is recorded", () -> !elections(directory).isEmpty());
+            Await.until("b leads", second::isLeader);
+            Await.until("the change is recorded", () -> !elections(directory).isEmpty());
         }
     }
 

@@ -2,6 +2,8 @@ package dev.handover.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
+import dev.handover.Tier;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.ArchiveStores;
 import dev.handover.archive.ArchiveVerification;
@@ -18,6 +20,7 @@ import java.security.PublicKey;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(120)
 @ParameterizedClass
 @MethodSource("dev.handover.compatibility.Release#withHistory")
+@Tag(Tier.SYSTEM)
 class StoredHistoryTest {
     @Parameter
     Release release;
@@ -78,7 +82,7 @@ class StoredHistoryTest {
         List<String> before = records.lines().toList();
         try (StoredHistory history = new StoredHistory(directory)) {
             Continuity continuity = Continuity.of(history.nodes.get(0));
-            StoredHistory.await("the records are read", () -> history.records().size() >= before.size());
+            Await.until("the records are read", () -> history.records().size() >= before.size());
             assertThat(history.records()).startsWith(before.toArray(String[]::new));
             assertThat(continuity.proofs())
                     .filteredOn(proof -> proof.failure() == Failure.HAND_OVER)
@@ -88,14 +92,13 @@ class StoredHistoryTest {
 
             history.write(StoredHistory.WRITTEN, StoredHistory.WRITTEN + 10);
             Numbers state = history.states.get(0);
-            StoredHistory.await("everything is applied", () -> state.applied().size() >= StoredHistory.WRITTEN + 10);
+            Await.until("everything is applied", () -> state.applied().size() >= StoredHistory.WRITTEN + 10);
             assertThat(state.applied()).isEqualTo(numbers(StoredHistory.WRITTEN + 10));
             history.awaitArchived();
 
             int known = history.records().size();
             history.transfer();
-            StoredHistory.await(
-                    "the transfer is recorded", () -> history.records().size() > known);
+            Await.until("the transfer is recorded", () -> history.records().size() > known);
             assertThat(EvidenceCheck.of(continuity.export(), continuity.checkpoint(), keys)
                             .finding())
                     .isEmpty();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.event.HaEvent;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,13 +30,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Earlier releases do not know the reports from which nodes notice that they are slow. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class TimingsBesideReleasesTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final AtomicInteger reports = new AtomicInteger();
 
     @ParameterizedTest
-    @MethodSource("dev.handover.compatibility.Release#all")
+    @MethodSource("dev.handover.compatibility.Release#beforeVoters")
     void shouldKeepTheConnectionWithANodeThatDoesNotKnowThem(Release release, @TempDir Path directory)
             throws Exception {
         try (ReleasedLibraries released = new ReleasedLibraries(release);
