@@ -57,7 +57,7 @@ class ManyLogsOnDiskTest {
     @TempDir
     Path directory;
 
-    private final TestCluster cluster = new TestCluster();
+    private TestCluster cluster = new TestCluster();
     private final List<ManyLogs> nodes = new ArrayList<>();
 
     @BeforeEach
@@ -280,6 +280,10 @@ class ManyLogsOnDiskTest {
     void shouldEndTheGroupsOfAFrameWhoseForceFailsAndNoOthers() throws Exception {
         int attempt = 0;
         while (!endsTheGroupsOfAFrame("a" + attempt)) {
+            close(); // otherwise the next node joins the groups of this one
+            nodes.clear();
+            cluster = new TestCluster();
+            onDisk();
             attempt++;
             assertThat(attempt)
                     .as("only seals have failed, after pauses of 20 ms")
