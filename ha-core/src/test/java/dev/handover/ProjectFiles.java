@@ -12,6 +12,8 @@ public final class ProjectFiles {
     /** The directory of the README. */
     public static final Path ROOT = root();
 
+    private static final String MAIN = "/src/main/java/";
+
     private ProjectFiles() {}
 
     private static Path root() {
@@ -33,19 +35,26 @@ public final class ProjectFiles {
     /** Returns the Java files of a library, such as {@code ha-replication}, which may consist of several modules. */
     public static List<Path> sources(String library) throws IOException {
         List<Path> found = new ArrayList<>();
-        collectSources(ROOT.resolve(library), found);
+        collectSources(ROOT.resolve(library), MAIN, found);
         return found.stream().sorted().toList();
     }
 
+    /** Returns the Java files of the tests of all modules. */
+    public static List<Path> testSources() throws IOException {
+        List<Path> found = new ArrayList<>();
+        collectSources(ROOT, "/src/test/java/", found);
+        return found;
+    }
+
     /** Does not enter {@code target}, where files come and go while other modules are built. */
-    private static void collectSources(Path directory, List<Path> found) throws IOException {
+    private static void collectSources(Path directory, String folder, List<Path> found) throws IOException {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
             for (Path entry : entries) {
-                String name = entry.toString();
-                if (name.endsWith(".java") && name.contains("/src/main/java/")) {
+                String name = entry.toString().replace('\\', '/');
+                if (name.endsWith(".java") && name.contains(folder)) {
                     found.add(entry);
-                } else if (!entry.endsWith("target") && Files.isDirectory(entry)) {
-                    collectSources(entry, found);
+                } else if (!entry.endsWith("target") && !entry.endsWith(".git") && Files.isDirectory(entry)) {
+                    collectSources(entry, folder, found);
                 }
             }
         }
@@ -53,8 +62,8 @@ public final class ProjectFiles {
 
     /** Returns the name of the class in a file that {@link #sources} has returned. */
     public static String className(Path source) {
-        String file = source.toString();
-        String name = file.substring(file.indexOf("/src/main/java/") + "/src/main/java/".length());
+        String file = source.toString().replace('\\', '/');
+        String name = file.substring(file.indexOf(MAIN) + MAIN.length());
         return name.substring(0, name.length() - ".java".length()).replace('/', '.');
     }
 }
