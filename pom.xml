@@ -70,7 +70,8 @@
     <skipTests>false</skipTests>
     <handover.skip.unit.tests>${skipTests}</handover.skip.unit.tests>
     <!-- JVMs of tests live for minutes at most: the second compiler and the threads of G1 take more than they give. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn96m -XX:ReservedCodeCacheSize=240m -XX:ActiveProcessorCount=${handover.test.processors}</argLine>
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn96m -XX:ReservedCodeCacheSize=240m -XX:ActiveProcessorCount=${handover.test.processors} ${handover.test.options}</argLine>
+    <handover.test.options/>
     <!-- Processors that the JVMs of tests see, because users have more than the build, and the JDK uses other threads with
          fewer than three. -1: the real number. -->
     <handover.test.processors>8</handover.test.processors>
@@ -84,6 +85,8 @@
     <handover.it.groups/>
     <handover.it.excluded>long</handover.it.excluded>
     <handover.test.long>false</handover.test.long>
+    <!-- The tiers that need other programs check them in the phase validate. -->
+    <handover.prerequisites.phase>none</handover.prerequisites.phase>
     <!-- See the profile checks. -->
     <spotless.check.skip>true</spotless.check.skip>
   </properties>
@@ -544,6 +547,23 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <id>prerequisites</id>
+            <phase>${handover.prerequisites.phase}</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${project.basedir}/system-tests/prerequisites</executable>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
@@ -663,6 +683,7 @@
       <id>system</id>
       <properties>
         <handover.test.tier>system</handover.test.tier>
+        <handover.prerequisites.phase>validate</handover.prerequisites.phase>
         <handover.test.groups>system</handover.test.groups>
         <handover.test.excluded>long,mutation</handover.test.excluded>
         <handover.it.skip>${skipTests}</handover.it.skip>
@@ -674,21 +695,23 @@
       <id>extended</id>
       <properties>
         <handover.test.tier>system</handover.test.tier>
+        <handover.prerequisites.phase>validate</handover.prerequisites.phase>
         <handover.test.groups>system</handover.test.groups>
         <handover.test.excluded>long,mutation</handover.test.excluded>
         <handover.it.skip>${skipTests}</handover.it.skip>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
-    <!-- mvn verify -Plong: repetitions and long runs of what the ordinary build tests more briefly; see Repetitions. -->
+    <!-- mvn verify -Plong: the first tier with fresh seeds, all repetitions, and the tests with the tag Tier.LONG. -->
     <profile>
       <id>long</id>
       <properties>
         <handover.test.tier>long</handover.test.tier>
+        <handover.prerequisites.phase>validate</handover.prerequisites.phase>
         <handover.it.skip>${skipTests}</handover.it.skip>
         <handover.it.groups>long | repeated</handover.it.groups>
         <handover.it.excluded/>
-        <handover.test.groups>long | repeated</handover.test.groups>
+        <handover.test.groups>long | repeated | none()</handover.test.groups>
         <handover.test.excluded/>
         <handover.test.long>true</handover.test.long>
         <spotless.check.skip>true</spotless.check.skip>
@@ -703,6 +726,7 @@
         <handover.test.excluded/>
         <handover.test.long>true</handover.test.long>
         <argLine/>
+        <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
     <!-- mvn verify -Psoak [-Dhandover.soak.seconds=N]: SoakIT alone, for so long. -->

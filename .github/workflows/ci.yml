@@ -1,17 +1,31 @@
-# Runs the same script as every other machine that tests this project.
+# Runs the same script as every other machine that tests this project, and the long tests each night.
 name: CI
-on: [push, pull_request]
+on:
+  push:
+  pull_request:
+  schedule:
+    - cron: "17 2 * * *"
 permissions:
   contents: read
 jobs:
   test:
+    name: ${{ github.event_name == 'schedule' && 'nightly' || 'test' }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 40
+    timeout-minutes: ${{ github.event_name == 'schedule' && 240 || 90 }}
+    container:
+      image: debian:12
+      options: --privileged --init -v /dev:/dev # network namespaces and loop devices
     steps:
+      - run: apt-get update -q && apt-get install -q -y --no-install-recommends git ca-certificates bzip2
       - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: mamba-org/setup-micromamba@v2
+      - if: github.event_name != 'schedule'
+        run: .ci/run
+      - if: github.event_name == 'schedule'
+        run: CI_LIMIT_SECONDS=13800 .ci/run long
+      - if: failure()
+        uses: actions/upload-artifact@v4
         with:
-          distribution: temurin
-          java-version: 17
-          cache: maven
-      - run: .ci/run
+          name: reports
+          path: "**/target/*-reports"
