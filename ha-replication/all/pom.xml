@@ -43,6 +43,11 @@
       <groupId>dev.handover</groupId>
       <artifactId>ha-replication-operations</artifactId>
     </dependency>
+    <dependency> <!-- only to be built first; see the classifier testkit below -->
+      <groupId>dev.handover</groupId>
+      <artifactId>ha-replication-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
