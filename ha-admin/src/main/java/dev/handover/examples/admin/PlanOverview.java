@@ -224,7 +224,7 @@ final class PlanOverview {
         out.heading(2, "Before you begin");
         List<String> needs = new ArrayList<>();
         needs.add("Java 17 or newer, bash, and `ha-admin.jar` in the working directory, on each host. It is built from"
-                + " Handover's sources with `mvn -pl examples/ha-admin -am package -DskipTests`.");
+                + " Handover's sources with `mvn -pl ha-admin -am package -DskipTests`.");
         needs.add("Work as the user that runs the application, and stay in one working directory outside the data"
                 + " directories. A command for a node is run on the host of that node, all others on any host that"
                 + " reaches the cluster.");
