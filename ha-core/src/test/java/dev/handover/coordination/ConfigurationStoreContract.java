@@ -12,16 +12,13 @@ import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.ReplicaId;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** What every {@link ConfigurationStore} keeps. */
@@ -52,26 +49,18 @@ public abstract class ConfigurationStoreContract {
         return new Configuration(LINEAGE, epoch, leader, List.of(A, B), 1, 1, UUID.randomUUID(), "test " + epoch);
     }
 
-    private static <T> T get(CompletableFuture<T> future) throws Exception {
-        return future.get(20, TimeUnit.SECONDS);
-    }
-
-    private static void await(String what, Callable<Boolean> condition) throws Exception {
-        Await.until(Duration.ofSeconds(20), () -> what, condition);
-    }
-
     @Test
     void shouldCreateChangeAndRead() throws Exception {
         ConfigurationStore store = connect().store();
-        assertThat(get(store.read(GROUP))).isEmpty();
+        assertThat(Await.get(store.read(GROUP))).isEmpty();
         Configuration first = configuration(1, A);
-        assertThat(get(store.compareAndSet(GROUP, NOT_EXISTING, first)))
+        assertThat(Await.get(store.compareAndSet(GROUP, NOT_EXISTING, first)))
                 .isEqualTo(new CasOutcome.Applied(new VersionedConfiguration(first, 0)));
         Configuration second = configuration(2, B);
-        assertThat(get(store.compareAndSet(GROUP, 0, second)))
+        assertThat(Await.get(store.compareAndSet(GROUP, 0, second)))
                 .isEqualTo(new CasOutcome.Applied(new VersionedConfiguration(second, 1)));
-        assertThat(get(store.read(GROUP))).contains(new VersionedConfiguration(second, 1));
-        assertThat(get(store.read(GroupId.of("other")))).isEmpty();
+        assertThat(Await.get(store.read(GROUP))).contains(new VersionedConfiguration(second, 1));
+        assertThat(Await.get(store.read(GroupId.of("other")))).isEmpty();
     }
 
     @Test
@@ -79,11 +68,12 @@ public abstract class ConfigurationStoreContract {
         ConfigurationStore store = connect().store();
         Configuration first = configuration(1, A);
         Configuration other = configuration(1, B);
-        get(store.compareAndSet(GROUP, NOT_EXISTING, first));
+        Await.get(store.compareAndSet(GROUP, NOT_EXISTING, first));
         CasOutcome conflict = new CasOutcome.Conflict(new VersionedConfiguration(first, 0));
-        assertThat(get(store.compareAndSet(GROUP, NOT_EXISTING, other))).isEqualTo(conflict);
-        assertThat(get(store.compareAndSet(GROUP, 7, other))).isEqualTo(conflict);
-        assertThat(get(store.compareAndSet(GroupId.of("none"), 7, other))).isEqualTo(new CasOutcome.Conflict(null));
+        assertThat(Await.get(store.compareAndSet(GROUP, NOT_EXISTING, other))).isEqualTo(conflict);
+        assertThat(Await.get(store.compareAndSet(GROUP, 7, other))).isEqualTo(conflict);
+        assertThat(Await.get(store.compareAndSet(GroupId.of("none"), 7, other)))
+                .isEqualTo(new CasOutcome.Conflict(null));
     }
 
     @Test
@@ -91,11 +81,11 @@ public abstract class ConfigurationStoreContract {
         ConfigurationStore store = connect().store();
         Configuration first = configuration(1, A);
         Configuration second = configuration(2, B);
-        get(store.compareAndSet(GROUP, NOT_EXISTING, first));
-        assertThat(get(store.compareAndSet(GROUP, NOT_EXISTING, first)))
+        Await.get(store.compareAndSet(GROUP, NOT_EXISTING, first));
+        assertThat(Await.get(store.compareAndSet(GROUP, NOT_EXISTING, first)))
                 .isEqualTo(new CasOutcome.Applied(new VersionedConfiguration(first, 0)));
-        get(store.compareAndSet(GROUP, 0, second));
-        assertThat(get(store.compareAndSet(GROUP, 0, second)))
+        Await.get(store.compareAndSet(GROUP, 0, second));
+        assertThat(Await.get(store.compareAndSet(GROUP, 0, second)))
                 .isEqualTo(new CasOutcome.Applied(new VersionedConfiguration(second, 1)));
     }
 
@@ -103,12 +93,12 @@ public abstract class ConfigurationStoreContract {
     void shouldLetExactlyOneOfTwoWritersWinEachVersion() throws Exception {
         ConfigurationStore store = connect().store();
         ConfigurationStore other = connect().store();
-        get(store.compareAndSet(GROUP, NOT_EXISTING, configuration(1, A)));
+        Await.get(store.compareAndSet(GROUP, NOT_EXISTING, configuration(1, A)));
         for (int version = 0; version < 20; version++) {
             CompletableFuture<CasOutcome> one = store.compareAndSet(GROUP, version, configuration(version + 2, A));
             CompletableFuture<CasOutcome> two = other.compareAndSet(GROUP, version, configuration(version + 2, B));
-            List<CasOutcome> outcomes = List.of(get(one), get(two));
-            VersionedConfiguration winner = get(store.read(GROUP)).orElseThrow();
+            List<CasOutcome> outcomes = List.of(Await.get(one), Await.get(two));
+            VersionedConfiguration winner = Await.get(store.read(GROUP)).orElseThrow();
             assertThat(winner.version()).isEqualTo(version + 1);
             assertThat(outcomes)
                     .containsExactlyInAnyOrder(new CasOutcome.Applied(winner), new CasOutcome.Conflict(winner));
@@ -120,39 +110,39 @@ public abstract class ConfigurationStoreContract {
         Client client = connect();
         ConfigurationStore witness = connect().store();
         Configuration first = configuration(1, A);
-        get(witness.compareAndSet(GROUP, NOT_EXISTING, first));
-        assertThat(get(client.store().read(GROUP))).isPresent();
+        Await.get(witness.compareAndSet(GROUP, NOT_EXISTING, first));
+        assertThat(Await.get(client.store().read(GROUP))).isPresent();
         client.cut();
         Configuration second = configuration(2, B);
         CompletableFuture<CasOutcome> cas = client.store().compareAndSet(GROUP, 0, second);
-        assertThatThrownBy(() -> get(client.store().read(GROUP)))
+        assertThatThrownBy(() -> Await.get(client.store().read(GROUP)))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(IOException.class);
-        assertThat(get(cas)).isInstanceOf(CasOutcome.InDoubt.class);
+        assertThat(Await.get(cas)).isInstanceOf(CasOutcome.InDoubt.class);
         client.mend();
         VersionedConfiguration stored = new VersionedConfiguration(second, 1);
-        await("proposed again (R10)", () -> get(client.store().compareAndSet(GROUP, 0, second))
+        Await.until("proposed again (R10)", () -> Await.get(client.store().compareAndSet(GROUP, 0, second))
                 .equals(new CasOutcome.Applied(stored)));
-        assertThat(get(witness.read(GROUP))).contains(stored);
+        assertThat(Await.get(witness.read(GROUP))).contains(stored);
     }
 
     @Test
     void shouldNotStoreLateWhatHasLost() throws Exception {
         Client client = connect();
         ConfigurationStore witness = connect().store();
-        get(witness.compareAndSet(GROUP, NOT_EXISTING, configuration(1, A)));
-        assertThat(get(client.store().read(GROUP))).isPresent();
+        Await.get(witness.compareAndSet(GROUP, NOT_EXISTING, configuration(1, A)));
+        assertThat(Await.get(client.store().read(GROUP))).isPresent();
         client.cut();
         CompletableFuture<CasOutcome> late = client.store().compareAndSet(GROUP, 0, configuration(2, B));
         Configuration winner = configuration(2, A);
         VersionedConfiguration stored = new VersionedConfiguration(winner, 1);
-        assertThat(get(witness.compareAndSet(GROUP, 0, winner))).isEqualTo(new CasOutcome.Applied(stored));
+        assertThat(Await.get(witness.compareAndSet(GROUP, 0, winner))).isEqualTo(new CasOutcome.Applied(stored));
         client.mend();
-        CasOutcome outcome = get(late);
+        CasOutcome outcome = Await.get(late);
         assertThat(outcome.equals(new CasOutcome.Conflict(stored)) || outcome instanceof CasOutcome.InDoubt)
                 .as(outcome.toString())
                 .isTrue();
-        assertThat(get(witness.read(GROUP))).contains(stored);
+        assertThat(Await.get(witness.read(GROUP))).contains(stored);
     }
 
     @Test
@@ -162,22 +152,22 @@ public abstract class ConfigurationStoreContract {
         List<Long> seen = new CopyOnWriteArrayList<>();
         Registration registration =
                 store.watch(GROUP, stored -> seen.add(stored.configuration().epoch()));
-        get(writer.compareAndSet(GROUP, NOT_EXISTING, configuration(1, A)));
-        await("the first configuration is seen", () -> seen.contains(1L));
+        Await.get(writer.compareAndSet(GROUP, NOT_EXISTING, configuration(1, A)));
+        Await.until("the first configuration is seen", () -> seen.contains(1L));
         for (int version = 0; version < 50; version++) {
-            get(writer.compareAndSet(GROUP, version, configuration(version + 2, A)));
+            Await.get(writer.compareAndSet(GROUP, version, configuration(version + 2, A)));
         }
-        await("the last configuration is seen", () -> seen.contains(51L));
+        Await.until("the last configuration is seen", () -> seen.contains(51L));
         assertThat(seen).isSorted().doesNotHaveDuplicates();
 
         List<Long> late = new CopyOnWriteArrayList<>();
         store.watch(GROUP, stored -> late.add(stored.configuration().epoch()));
-        await("a late listener gets what is there", () -> late.contains(51L));
+        Await.until("a late listener gets what is there", () -> late.contains(51L));
         registration.close();
         registration.close();
         int before = seen.size();
-        get(writer.compareAndSet(GROUP, 50, configuration(52, A)));
-        await("the other listener is still served", () -> late.contains(52L));
+        Await.get(writer.compareAndSet(GROUP, 50, configuration(52, A)));
+        Await.until("the other listener is still served", () -> late.contains(52L));
         assertThat(seen).hasSize(before);
     }
 
@@ -186,14 +176,14 @@ public abstract class ConfigurationStoreContract {
         Client client = connect();
         ConfigurationStore writer = connect().store();
         List<Long> seen = new CopyOnWriteArrayList<>();
-        get(writer.compareAndSet(GROUP, NOT_EXISTING, configuration(1, A)));
+        Await.get(writer.compareAndSet(GROUP, NOT_EXISTING, configuration(1, A)));
         client.store().watch(GROUP, stored -> seen.add(stored.configuration().epoch()));
-        await("the first configuration is seen", () -> seen.contains(1L));
+        Await.until("the first configuration is seen", () -> seen.contains(1L));
         client.cut();
-        get(writer.compareAndSet(GROUP, 0, configuration(2, B)));
-        get(writer.compareAndSet(GROUP, 1, configuration(3, A)));
+        Await.get(writer.compareAndSet(GROUP, 0, configuration(2, B)));
+        Await.get(writer.compareAndSet(GROUP, 1, configuration(3, A)));
         client.mend();
-        await("the last configuration is seen", () -> seen.contains(3L));
+        Await.until("the last configuration is seen", () -> seen.contains(3L));
         assertThat(seen).isSorted().doesNotHaveDuplicates();
     }
 
@@ -201,21 +191,23 @@ public abstract class ConfigurationStoreContract {
     void shouldRecordBootsPerIdentity() throws Exception {
         ConfigurationStore store = connect().store();
         ConfigurationStore nextProcess = connect().store();
-        assertThat(get(store.recordBoot(GROUP, A, 1))).isZero();
-        assertThat(get(nextProcess.recordBoot(GROUP, A, 2))).isEqualTo(1);
-        assertThat(get(nextProcess.recordBoot(GROUP, A, 2)))
+        assertThat(Await.get(store.recordBoot(GROUP, A, 1))).isZero();
+        assertThat(Await.get(nextProcess.recordBoot(GROUP, A, 2))).isEqualTo(1);
+        assertThat(Await.get(nextProcess.recordBoot(GROUP, A, 2)))
                 .as("repeated by the same process")
                 .isEqualTo(1);
-        assertThat(get(store.recordBoot(GROUP, A, 2))).as("rolled back by one").isEqualTo(2);
-        assertThat(get(store.recordBoot(GROUP, A, 3)))
+        assertThat(Await.get(store.recordBoot(GROUP, A, 2)))
+                .as("rolled back by one")
+                .isEqualTo(2);
+        assertThat(Await.get(store.recordBoot(GROUP, A, 3)))
                 .as("the refused start has raised the counter on disk, and its supervisor starts it again")
                 .isEqualTo(CONDEMNED);
         ReplicaId wiped = new ReplicaId(A.node(), UUID.randomUUID());
-        assertThat(get(store.recordBoot(GROUP, wiped, 1))).as("new log").isZero();
-        assertThat(get(nextProcess.recordBoot(GROUP, A, 9)))
+        assertThat(Await.get(store.recordBoot(GROUP, wiped, 1))).as("new log").isZero();
+        assertThat(Await.get(nextProcess.recordBoot(GROUP, A, 9)))
                 .as("refused for good")
                 .isEqualTo(CONDEMNED);
-        assertThat(get(store.recordBoot(GroupId.of("other"), A, 1))).isZero();
+        assertThat(Await.get(store.recordBoot(GroupId.of("other"), A, 1))).isZero();
     }
 
     @Test
@@ -226,7 +218,7 @@ public abstract class ConfigurationStoreContract {
         }
         int accepted = 0;
         for (CompletableFuture<Long> answer : answers) {
-            accepted += get(answer) == 0 ? 1 : 0;
+            accepted += Await.get(answer) == 0 ? 1 : 0;
         }
         assertThat(accepted).isEqualTo(1);
     }
@@ -234,28 +226,30 @@ public abstract class ConfigurationStoreContract {
     @Test
     void shouldForgetAGroupOnlyAsItIsKnown() throws Exception {
         ConfigurationStore store = connect().store();
-        get(store.recordBoot(GROUP, A, 1));
-        get(store.recordBoot(GROUP, B, 1));
-        get(store.compareAndSet(GROUP, NOT_EXISTING, configuration(1, A)));
-        get(store.compareAndSet(GROUP, 0, configuration(2, B)));
-        assertThat(get(store.startedNodes(GROUP))).containsExactly(A.node(), B.node());
-        assertThat(get(store.groups())).containsExactly(GROUP);
+        Await.get(store.recordBoot(GROUP, A, 1));
+        Await.get(store.recordBoot(GROUP, B, 1));
+        Await.get(store.compareAndSet(GROUP, NOT_EXISTING, configuration(1, A)));
+        Await.get(store.compareAndSet(GROUP, 0, configuration(2, B)));
+        assertThat(Await.get(store.startedNodes(GROUP))).containsExactly(A.node(), B.node());
+        assertThat(Await.get(store.groups())).containsExactly(GROUP);
         for (int other : List.of(NOT_EXISTING, 0)) {
-            assertThatThrownBy(() -> get(store.forget(GROUP, other)))
+            assertThatThrownBy(() -> Await.get(store.forget(GROUP, other)))
                     .cause()
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("has changed")
                     .hasMessageContaining("Nothing was removed");
         }
-        assertThat(get(store.forget(GROUP, 1))).isNotEmpty();
-        assertThat(get(store.read(GROUP))).isEmpty();
-        assertThat(get(store.groups())).isEmpty();
-        assertThat(get(store.startedNodes(GROUP))).isEmpty();
-        assertThat(get(store.forget(GROUP, NOT_EXISTING)))
+        assertThat(Await.get(store.forget(GROUP, 1))).isNotEmpty();
+        assertThat(Await.get(store.read(GROUP))).isEmpty();
+        assertThat(Await.get(store.groups())).isEmpty();
+        assertThat(Await.get(store.startedNodes(GROUP))).isEmpty();
+        assertThat(Await.get(store.forget(GROUP, NOT_EXISTING)))
                 .as("there is nothing")
                 .isEmpty();
-        assertThat(get(store.recordBoot(GROUP, A, 1))).as("it starts empty").isZero();
-        assertThat(get(store.compareAndSet(GROUP, NOT_EXISTING, configuration(1, A))))
+        assertThat(Await.get(store.recordBoot(GROUP, A, 1)))
+                .as("it starts empty")
+                .isZero();
+        assertThat(Await.get(store.compareAndSet(GROUP, NOT_EXISTING, configuration(1, A))))
                 .isInstanceOf(CasOutcome.Applied.class);
     }
 
@@ -264,10 +258,10 @@ public abstract class ConfigurationStoreContract {
         ConfigurationStore store = connect().store();
         Configuration next = configuration(1, A).withSpare(1);
 
-        get(store.compareAndSet(GROUP, NOT_EXISTING, next));
+        Await.get(store.compareAndSet(GROUP, NOT_EXISTING, next));
 
         assertThat(store.keepsSpare()).isTrue();
-        assertThat(get(connect().store().read(GROUP)).orElseThrow().configuration())
+        assertThat(Await.get(connect().store().read(GROUP)).orElseThrow().configuration())
                 .isEqualTo(next);
     }
 
@@ -279,14 +273,15 @@ public abstract class ConfigurationStoreContract {
         Client two = connect();
         Member first = member(one, 7101);
         Member second = member(two, 7102);
-        get(one.store().membership().announce(first));
-        get(two.store().membership().announce(second));
-        await("both are there", () -> last(seen).size() == 2 && last(seen).containsAll(List.of(first, second)));
+        Await.get(one.store().membership().announce(first));
+        Await.get(two.store().membership().announce(second));
+        Await.until("both are there", () -> last(seen).size() == 2 && last(seen).containsAll(List.of(first, second)));
         Member moved = member(two, 7202);
-        get(two.store().membership().announce(moved));
-        await("one has moved", () -> last(seen).contains(moved) && last(seen).size() == 2);
+        Await.get(two.store().membership().announce(moved));
+        Await.until(
+                "one has moved", () -> last(seen).contains(moved) && last(seen).size() == 2);
         two.store().close();
-        await("it has gone", () -> last(seen).equals(List.of(first)));
+        Await.until("it has gone", () -> last(seen).equals(List.of(first)));
     }
 
     private static Member member(Client client, int port) {
@@ -311,17 +306,17 @@ public abstract class ConfigurationStoreContract {
     @Test
     void shouldCompleteEverythingAfterItsEnd() throws Exception {
         Client client = connect();
-        get(client.store().read(GROUP));
+        Await.get(client.store().read(GROUP));
         client.cut();
         CompletableFuture<CasOutcome> open = client.store().compareAndSet(GROUP, NOT_EXISTING, configuration(1, A));
         client.store().close();
         client.store().close();
-        assertThat(get(open)).isInstanceOf(CasOutcome.InDoubt.class);
-        assertThatThrownBy(() -> get(client.store().read(GROUP)))
+        assertThat(Await.get(open)).isInstanceOf(CasOutcome.InDoubt.class);
+        assertThatThrownBy(() -> Await.get(client.store().read(GROUP)))
                 .cause()
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("closed");
-        assertThat(get(client.store().compareAndSet(GROUP, NOT_EXISTING, configuration(1, A))))
+        assertThat(Await.get(client.store().compareAndSet(GROUP, NOT_EXISTING, configuration(1, A))))
                 .isEqualTo(new CasOutcome.InDoubt("the store is closed"));
     }
 }

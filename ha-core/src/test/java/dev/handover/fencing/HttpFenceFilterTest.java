@@ -2,6 +2,7 @@ package dev.handover.fencing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
@@ -16,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import org.apache.catalina.Context;
 import org.apache.catalina.Wrapper;
 import org.apache.catalina.startup.Tomcat;
@@ -147,9 +147,9 @@ class HttpFenceFilterTest {
         CompletableFuture<Integer> slow = begin("?slow", "7");
         CompletableFuture<Integer> async = begin("?async", "7");
         AsyncContext context = asynchronous.get(20, TimeUnit.SECONDS);
-        await(() -> shipped.get() == 2);
+        Await.until("two requests are shipped", () -> shipped.get() == 2);
         CompletableFuture<Integer> newer = begin("", "8");
-        await(() -> fence.highest() == 8);
+        Await.until("the fence has seen epoch 8", () -> fence.highest() == 8);
         assertThat(ask("7")).isEqualTo("412 refused");
         slowOnes.countDown();
         assertThat(slow.get(20, TimeUnit.SECONDS)).isEqualTo(200);
@@ -165,18 +165,10 @@ class HttpFenceFilterTest {
     void shouldRefuseANewLeaderWhileTheOldOneDoesNotEnd() throws Exception {
         start(new InMemoryFence("shelf", Duration.ofMillis(50)));
         CompletableFuture<Integer> slow = begin("?slow", "7");
-        await(() -> shipped.get() == 1);
+        Await.until("one request is shipped", () -> shipped.get() == 1);
         assertThat(ask("8")).isEqualTo("503 refused");
         slowOnes.countDown();
         assertThat(slow.get(20, TimeUnit.SECONDS)).isEqualTo(200);
         assertThat(ask("8")).isEqualTo("200 went on");
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).isLessThan(end);
-            Thread.sleep(1);
-        }
     }
 }

@@ -3,6 +3,7 @@ package dev.handover.fencing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.FencedException;
 import java.io.IOException;
 import java.time.Duration;
@@ -42,9 +43,7 @@ class InMemoryFenceTest {
             call(2, new CountDownLatch(1), none);
             return old.isDone();
         });
-        while (fence.highest() < 2) {
-            Thread.onSpinWait();
-        }
+        Await.until("the fence has seen epoch 2", () -> fence.highest() >= 2);
         assertThatThrownBy(() -> fence.call(1, () -> "late")).isInstanceOf(FencedException.class);
         assertThat(newer).isNotDone();
         leave.countDown();

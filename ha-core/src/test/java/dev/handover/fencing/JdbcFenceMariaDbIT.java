@@ -2,20 +2,17 @@ package dev.handover.fencing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.handover.FencedException;
 import dev.handover.FreePort;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLNonTransientConnectionException;
 import java.sql.Statement;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,17 +24,14 @@ import org.mariadb.jdbc.MariaDbDataSource;
 
 /** Against the MariaDB of the machine's Debian packages, started here in a directory of its own on loopback. */
 class JdbcFenceMariaDbIT extends JdbcFenceFailuresContract {
-    private static final Path SERVER = Path.of("/usr/sbin/mariadbd");
-
     @TempDir
     static Path directory;
 
     private static int port;
-    private static Process server;
+    private static Child server;
 
     @BeforeAll
     static void startServer() throws Exception {
-        assumeTrue(Files.isExecutable(SERVER), "no " + SERVER + "; install Debian's package mariadb-server");
         port = FreePort.next();
         Path users = Files.writeString(
                 directory.resolve("users.sql"),
@@ -47,59 +41,36 @@ class JdbcFenceMariaDbIT extends JdbcFenceFailuresContract {
                 CREATE USER limited@localhost;
                 """); // one statement a line
         String data = "--datadir=" + directory.resolve("data");
-        Process install =
-                start("install", "/usr/bin/mariadb-install-db", "--no-defaults", data, "--skip-test-db", user());
-        assertThat(install.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(install.exitValue()).as(log("install")).isZero();
-        server = start(
-                "server",
-                SERVER.toString(),
-                "--no-defaults",
-                data,
-                user(),
-                "--port=" + port,
-                "--bind-address=127.0.0.1",
-                "--socket=" + directory.resolve("socket"),
-                "--pid-file=" + directory.resolve("pid"),
-                "--init-file=" + users,
-                "--innodb-flush-log-at-trx-commit=0",
-                "--innodb-rollback-on-timeout=ON",
-                "--innodb-lock-wait-timeout=40");
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (true) {
-            try (Connection connection = open("mysql", "").getConnection()) {
-                assertThat(connection.isValid(10)).isTrue();
-                return;
-            } catch (SQLNonTransientConnectionException refused) {
-                assertThat(server.isAlive()).as(log("server")).isTrue();
-                assertThat(System.nanoTime()).as(log("server")).isLessThan(end);
-                Thread.sleep(50);
-            }
-        }
+        Program.of("/usr/bin/mariadb-install-db", "--no-defaults", data, "--skip-test-db", user())
+                .in(directory)
+                .succeed();
+        server = Program.of(
+                        "/usr/sbin/mariadbd",
+                        "--no-defaults",
+                        data,
+                        user(),
+                        "--port=" + port,
+                        "--bind-address=127.0.0.1",
+                        "--socket=" + directory.resolve("socket"),
+                        "--pid-file=" + directory.resolve("pid"),
+                        "--init-file=" + users,
+                        "--innodb-flush-log-at-trx-commit=0",
+                        "--innodb-rollback-on-timeout=ON",
+                        "--innodb-lock-wait-timeout=40")
+                .in(directory)
+                .start();
+        server.awaitLine("ready for connections");
     }
 
     @AfterAll
-    static void stopServer() throws Exception {
+    static void stopServer() {
         if (server != null) {
-            server.destroyForcibly();
-            assertThat(server.waitFor(30, TimeUnit.SECONDS)).isTrue();
+            server.close();
         }
     }
 
     private static String user() {
         return "--user=" + System.getProperty("user.name");
-    }
-
-    private static Process start(String name, String... command) throws Exception {
-        return new ProcessBuilder(new ArrayList<>(List.of(command)))
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve(name + ".log").toFile())
-                .start();
-    }
-
-    private static String log(String name) throws Exception {
-        return Files.readString(directory.resolve(name + ".log"));
     }
 
     private static MariaDbDataSource open(String database, String options) throws SQLException {

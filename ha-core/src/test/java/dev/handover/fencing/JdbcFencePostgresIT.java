@@ -3,9 +3,11 @@ package dev.handover.fencing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.FreePort;
 import dev.handover.OutcomeUnknownException;
 import dev.handover.guard.ServiceStatus;
+import dev.handover.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,8 +16,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
@@ -72,21 +72,12 @@ class JdbcFencePostgresIT extends JdbcFenceFailuresContract {
 
     /** As the user postgres when the tests run as root, which PostgreSQL refuses. */
     private static void run(String program, String... arguments) throws Exception {
-        List<String> command = new ArrayList<>();
-        if (System.getProperty("user.name").equals("root")) {
-            command.addAll(List.of("runuser", "-u", "postgres", "--"));
-        }
-        command.add(program(program));
-        command.addAll(Arrays.asList(arguments));
-        Process process = new ProcessBuilder(command)
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve(program + ".out").toFile())
-                .start();
-        assertThat(process.waitFor(60, TimeUnit.SECONDS)).as(command.toString()).isTrue();
-        assertThat(process.exitValue())
-                .as(() -> command + " failed; see " + directory)
-                .isZero();
+        boolean root = System.getProperty("user.name").equals("root");
+        Program.of(program(program))
+                .with(arguments)
+                .under(root ? List.of("runuser", "-u", "postgres", "--") : List.of())
+                .in(directory)
+                .succeed();
     }
 
     private static String program(String name) throws IOException {
@@ -127,22 +118,16 @@ class JdbcFencePostgresIT extends JdbcFenceFailuresContract {
     @Timeout(120)
     void shouldNoticeWithoutATransactionThatTheServerIsGoneAndBack() throws Exception {
         JdbcFence critical = fence.critical();
-        await(critical, ServiceStatus.State.UP);
+        Await.until("the database is up", () -> critical.serviceStatus().state() == ServiceStatus.State.UP);
         run("pg_ctl", "-D", data(), "-m", "fast", "-w", "stop");
         try {
-            await(critical, ServiceStatus.State.DOWN);
+            Await.until("the database is down", () -> critical.serviceStatus().state() == ServiceStatus.State.DOWN);
             assertThat(critical.serviceStatus().detail()).isEqualTo("it does not answer: PSQLException 08001");
             assertThatThrownBy(() -> critical.inTransaction(1, connection -> 1)).isInstanceOf(SQLException.class);
         } finally {
             start();
         }
-        await(critical, ServiceStatus.State.UP);
-    }
-
-    private static void await(JdbcFence watched, ServiceStatus.State state) throws InterruptedException {
-        while (watched.serviceStatus().state() != state) {
-            Thread.sleep(20);
-        }
+        Await.until("the database is up", () -> critical.serviceStatus().state() == ServiceStatus.State.UP);
     }
 
     /** COMMIT of an aborted transaction answers ROLLBACK, which the driver does not report. */
@@ -201,9 +186,10 @@ class JdbcFencePostgresIT extends JdbcFenceFailuresContract {
         });
         try (Connection connection = dataSource.getConnection()) {
             String committing = "FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep'";
-            while (number(connection, "SELECT COUNT(*) " + committing) == 0) {
+            Await.until("the commit is in progress", () -> {
                 assertThat(lost).isNotDone();
-            }
+                return number(connection, "SELECT COUNT(*) " + committing) > 0;
+            });
             number(connection, "SELECT COUNT(pg_terminate_backend(pid)) " + committing);
         }
         assertThatThrownBy(() -> lost.get(30, TimeUnit.SECONDS)).hasCauseInstanceOf(OutcomeUnknownException.class);

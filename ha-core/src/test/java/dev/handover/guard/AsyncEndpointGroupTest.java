@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -76,7 +77,10 @@ class AsyncEndpointGroupTest {
         a.last().completeExceptionally(new IOException("a"));
         b.last().completeExceptionally(new IOException("b"));
         c.last().completeExceptionally(new IOException("c"));
-        assertThat(result.handle((value, failure) -> failure).join()).hasMessage("c");
+        assertThat(result.handle((value, failure) -> failure)
+                        .orTimeout(1, TimeUnit.MINUTES)
+                        .join())
+                .hasMessage("c");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.handover.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.HandoverException;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,7 +40,9 @@ class AsyncGuardTest {
 
     private static Throwable failureOf(CompletableFuture<?> result) {
         assertThat(result).isCompletedExceptionally();
-        return result.handle((value, failure) -> Guard.unwrapped(failure)).join();
+        return result.handle((value, failure) -> Guard.unwrapped(failure))
+                .orTimeout(1, TimeUnit.MINUTES)
+                .join();
     }
 
     @Test
@@ -204,7 +207,7 @@ class AsyncGuardTest {
     }
 
     @Test
-    void shouldCallItFullWhenTheExecutorTakesNoMore() {
+    void shouldCallItFullWhenTheExecutorTakesNoMore() throws Exception {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new SynchronousQueue<>());
         try {
             Guard guard = guard(g -> g.bulkhead(10));
@@ -218,7 +221,7 @@ class AsyncGuardTest {
                     .hasMessageContaining("executor");
             assertThat(available(guard)).isEqualTo(9);
             end.countDown();
-            assertThat(first.join()).isEqualTo("tea");
+            assertThat(Await.get(first)).isEqualTo("tea");
             assertThat(guard.circuitBreaker().orElseThrow().getMetrics().getNumberOfFailedCalls())
                     .isZero();
         } finally {

@@ -143,7 +143,9 @@ class OverdueCallTest {
         assertThat(inTime).isCompletedWithValue(1);
         assertThat(late).as("until the timer runs").isNotDone();
         time.advance(Duration.ZERO);
-        assertThat(late.handle((value, failure) -> Guard.unwrapped(failure)).join())
+        assertThat(late.handle((value, failure) -> Guard.unwrapped(failure))
+                        .orTimeout(1, TimeUnit.MINUTES)
+                        .join())
                 .isInstanceOfSatisfying(GuardTimeoutException.class, failure -> assertThat(failure.retry())
                         .isEqualTo(HandoverException.Retry.SAFE));
         assertThat(guard.status().failed()).as("the service was not asked").isZero();

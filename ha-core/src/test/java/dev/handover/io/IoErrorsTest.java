@@ -33,9 +33,9 @@ class IoErrorsTest {
                 .isEqualTo(file + ": a file of that name exists already");
         assertThat(IoErrors.reason(catchThrowable(() -> Files.newDirectoryStream(file))))
                 .isEqualTo(file + ": not a directory");
-        assertThat(IoErrors.reason(catchThrowable(() -> Files.readString(file.resolve("below")))))
-                .startsWith(file.resolve("below") + ": ")
-                .containsIgnoringCase("not a directory");
+        FileSystemException below = (FileSystemException) catchThrowable(() -> Files.readString(file.resolve("below")));
+        assertThat(IoErrors.reason(below)) // the reason is in the language of the operating system
+                .isEqualTo(file.resolve("below") + ": " + below.getReason());
         Files.write(file, new byte[] {(byte) 0xff, (byte) 0xff});
         assertThat(IoErrors.reason(catchThrowable(() -> Files.readString(file))))
                 .contains("not in UTF-8");

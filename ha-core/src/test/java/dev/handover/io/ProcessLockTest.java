@@ -2,14 +2,16 @@ package dev.handover.io;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.charset.StandardCharsets;
+import dev.handover.Tier;
+import dev.handover.harness.Program;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
+@Tag(Tier.SYSTEM)
 class ProcessLockTest {
     @TempDir
     Path directory;
@@ -28,22 +30,12 @@ class ProcessLockTest {
         }
     }
 
-    private String askedByAnotherProcess() throws Exception {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        ProcessLockTest.class.getName(),
-                        directory.toString())
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        try {
-            String answer = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-            assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
-            return answer;
-        } finally {
-            process.destroyForcibly();
-        }
+    private String askedByAnotherProcess() {
+        return Program.java(ProcessLockTest.class)
+                .with(directory.toString())
+                .errorsTo(directory.resolve("errors"))
+                .succeed()
+                .strip();
     }
 
     /** The other process. */

@@ -3,6 +3,7 @@ package dev.handover.leadership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.Registration;
 import dev.handover.TransferRefusedException;
 import java.time.Duration;
@@ -81,9 +82,7 @@ class LeaderTaskRunnerTest {
             source.tell(new Leadership.Following("b", 8));
             source.lead(9); // the other one had no success either
             int before = runs.get();
-            while (runs.get() < before + 4) {
-                Thread.sleep(5);
-            }
+            Await.until("four more runs", () -> runs.get() >= before + 4);
             assertThat(source.offers).as("not to and fro").isEmpty();
             assertThat(runner.stopAndAwait(Duration.ofSeconds(20))).isTrue();
         }
@@ -119,9 +118,8 @@ class LeaderTaskRunnerTest {
                 1)) {
             for (int epoch = 1; epoch <= 3; epoch++) {
                 source.lead(epoch);
-                while (runs.get() < epoch) {
-                    Thread.sleep(5);
-                }
+                int expected = epoch;
+                Await.until("run " + epoch, () -> runs.get() >= expected);
                 source.tell(new Leadership.Following("b", epoch));
                 assertThat(runner.stopAndAwait(Duration.ofSeconds(20))).isTrue();
             }

@@ -3,6 +3,7 @@ package dev.handover.timing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.Registration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -85,9 +86,7 @@ class TimersTest {
         });
         runs.await();
         repeated.close();
-        while (timers.pending() > 0) { // the run that was planned
-            Thread.onSpinWait();
-        }
+        Await.until("the run that was planned is over", () -> timers.pending() == 0);
     }
 
     @Test
