@@ -4,7 +4,8 @@ import static dev.handover.election.LeaderElectionTest.awaitFollowing;
 import static dev.handover.election.LeaderElectionTest.awaitLeading;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.election.zookeeper.Await;
+import dev.handover.Await;
+import dev.handover.Tier;
 import dev.handover.leadership.Leadership;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,12 +16,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The application's code waits, throws, and leaves its thread interrupted; the election goes on. */
 @Timeout(60)
+@Tag(Tier.SYSTEM)
 class CallbackTest {
     private static final Duration LONG = Duration.ofMinutes(5); // the end of a session is no help
 

@@ -1,75 +1,29 @@
 package dev.handover.election;
 
+import dev.handover.election.zookeeper.ServerProcess;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import dev.handover.leadership.Leadership;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
 
 /** A candidate in a process of its own, to be killed and paused. It says when it leads, and until when it has believed so. */
 final class CandidateProcess {
-    private final Process process;
-    private final BufferedReader out;
+    private CandidateProcess() {}
 
-    CandidateProcess(String connectString, String name, Duration session, boolean fast) throws IOException {
-        this(List.of(), connectString, name, session, fast);
+    static Program of(String connectString, String name, Duration session, boolean fast) {
+        return Program.java(CandidateProcess.class, ServerProcess.LOGGING)
+                .with(connectString, name, String.valueOf(session.toMillis()), String.valueOf(fast));
     }
 
-    /** With a command before it, such as {@code ip netns exec NAME}. */
-    CandidateProcess(List<String> prefix, String connectString, String name, Duration session, boolean fast)
-            throws IOException {
-        List<String> command = new ArrayList<>(prefix);
-        command.addAll(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xshare:auto",
-                "-XX:TieredStopAtLevel=1",
-                "-Dlogback.configurationFile=logback-election.xml",
-                "-cp",
-                System.getProperty("java.class.path"),
-                CandidateProcess.class.getName(),
-                connectString,
-                name,
-                String.valueOf(session.toMillis()),
-                String.valueOf(fast)));
-        process = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        out = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-    }
-
-    /** The rest of the next line that begins so. */
-    String await(String word) throws IOException, InterruptedException {
-        for (String line = out.readLine(); line != null; line = out.readLine()) {
-            if (line.startsWith(word + " ")) {
-                return line.substring(word.length() + 1);
-            }
-        }
-        throw new IOException("the candidate's process has ended with " + process.waitFor());
-    }
-
-    void kill() throws InterruptedException {
-        process.destroyForcibly(); // SIGKILL
-        if (!process.waitFor(10, TimeUnit.SECONDS)) {
-            throw new AssertionError("process " + process.pid() + " survived SIGKILL");
-        }
-    }
-
-    void signal(String name) throws Exception {
-        Process kill = new ProcessBuilder("kill", "-" + name, String.valueOf(process.pid()))
-                .inheritIO()
-                .start();
-        if (!kill.waitFor(10, TimeUnit.SECONDS) || kill.exitValue() != 0) {
-            throw new AssertionError("kill -" + name + " " + process.pid() + " failed");
-        }
+    /** Returns the rest of the next line that begins with the word. */
+    static String next(Child candidate, String word) {
+        return candidate
+                .nextLine("'" + word + "'", line -> line.startsWith(word + " "))
+                .substring(word.length() + 1);
     }
 
     public static void main(String[] arguments) throws Exception {

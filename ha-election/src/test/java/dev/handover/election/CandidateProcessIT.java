@@ -1,12 +1,14 @@
 package dev.handover.election;
 
+import static dev.handover.election.CandidateProcess.next;
 import static dev.handover.election.LeaderElectionTest.awaitFollowing;
 import static dev.handover.election.LeaderElectionTest.awaitLeading;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.Registration;
 import dev.handover.Tier;
-import dev.handover.election.zookeeper.Await;
+import dev.handover.harness.Child;
 import dev.handover.leadership.Leadership;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -44,9 +46,9 @@ class CandidateProcessIT {
 
     @Test
     void shouldKnowAfterAPauseThatItNoLongerLeads() throws Exception {
-        CandidateProcess paused = new CandidateProcess(ensemble.connectString(), "a", Duration.ofSeconds(1), false);
-        try {
-            paused.await("leads");
+        try (Child paused = CandidateProcess.of(ensemble.connectString(), "a", Duration.ofSeconds(1), false)
+                .start()) {
+            next(paused, "leads");
             CompletableFuture<Long> ledMillis = new CompletableFuture<>();
             LeaderElection b = ensemble.start(LeaderElection.builder(ensemble.client(), "/jobs/billing")
                     .candidate("b")
@@ -56,12 +58,10 @@ class CandidateProcessIT {
                         }
                     }));
             awaitFollowing(b, "a");
-            paused.signal("STOP");
+            paused.pause();
             long led = Await.get(ledMillis);
-            paused.signal("CONT");
-            assertThat(Long.parseLong(paused.await("believed"))).isLessThan(led);
-        } finally {
-            paused.kill();
+            paused.resume();
+            assertThat(Long.parseLong(next(paused, "believed"))).isLessThan(led);
         }
     }
 
@@ -95,13 +95,13 @@ class CandidateProcessIT {
 
     /** Makes a new process the leader and kills it. */
     private long takeOverMillis(LeaderElection b, String leader) throws Exception {
-        CandidateProcess a = new CandidateProcess(ensemble.connectString(), leader, DEFAULT_SESSION, true);
-        try {
+        try (Child a = CandidateProcess.of(ensemble.connectString(), leader, DEFAULT_SESSION, true)
+                .start()) {
             awaitLeading(b);
             Await.until("a stands", () -> b.candidates().stream()
                     .anyMatch(candidate -> candidate.name().equals(leader)));
             Await.get(b.transferTo(leader));
-            a.await("leads");
+            next(a, "leads");
             awaitFollowing(b, leader);
             Await.until("b watches", () -> LivenessTest.isConnected("handover-election-b-liveness"));
             CompletableFuture<Long> led = new CompletableFuture<>();
@@ -116,8 +116,6 @@ class CandidateProcessIT {
             listening.close();
             assertThat(b.lastChange().orElseThrow().reason()).isEqualTo("the process of '" + leader + "' is gone");
             return tookMillis;
-        } finally {
-            a.kill();
         }
     }
 
@@ -126,12 +124,12 @@ class CandidateProcessIT {
         LeaderElection b = ensemble.start(LeaderElection.builder(ensemble.client(), "/jobs/billing")
                 .candidate("b")
                 .priority(-1));
-        CandidateProcess a = new CandidateProcess(ensemble.connectString(), "a", Ensemble.SESSION, false);
-        try {
+        try (Child a = CandidateProcess.of(ensemble.connectString(), "a", Ensemble.SESSION, false)
+                .start()) {
             awaitLeading(b);
             Await.until("a stands", () -> b.candidates().size() == 2);
             Await.get(b.transferTo("a"));
-            a.await("leads");
+            next(a, "leads");
             long from = System.nanoTime();
             a.kill();
             awaitLeading(b);
@@ -139,8 +137,6 @@ class CandidateProcessIT {
                     .isBetween(
                             Ensemble.SESSION.dividedBy(2).toNanos(),
                             Ensemble.SESSION.multipliedBy(3).toNanos());
-        } finally {
-            a.kill();
         }
     }
 }

@@ -5,7 +5,8 @@ import static dev.handover.election.LeaderElectionTest.awaitLeading;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.handover.election.zookeeper.Await;
+import dev.handover.Await;
+import dev.handover.Tier;
 import dev.handover.election.zookeeper.TcpProxy;
 import dev.handover.evidence.ChainCheck;
 import dev.handover.evidence.HashedRecord;
@@ -23,12 +24,14 @@ import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Candidates record in local files how the leadership changed. */
 @Timeout(60)
+@Tag(Tier.SYSTEM)
 class ElectionRecordsTest {
     @TempDir
     Path directory;

@@ -3,8 +3,10 @@ package dev.handover.election;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
+import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.TransferRefusedException;
-import dev.handover.election.zookeeper.Await;
 import dev.handover.election.zookeeper.TcpProxy;
 import dev.handover.leadership.Leadership;
 import java.net.InetSocketAddress;
@@ -20,11 +22,13 @@ import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
+@Tag(Tier.SYSTEM)
 class LeaderElectionTest {
     @TempDir
     Path directory;
@@ -46,8 +50,8 @@ class LeaderElectionTest {
     }
 
     static Leadership.Leading awaitLeading(LeaderElection election) throws Exception {
-        Await.until(election.candidate() + " leads", () -> election.current() instanceof Leadership.Leading);
-        return (Leadership.Leading) election.current();
+        return (Leadership.Leading)
+                Await.value(election.candidate() + " leads", election::current, Leadership.Leading.class::isInstance);
     }
 
     static void awaitFollowing(LeaderElection election, String leader) throws Exception {
@@ -62,8 +66,9 @@ class LeaderElectionTest {
     }
 
     @Test
+    @Tag(Repetitions.TAG)
     void shouldGiveEveryLeaderAGreaterEpochAndReleaseAtOnceInOrder() throws Exception {
-        LeaderElection a = candidate("a");
+        LeaderElection a = ensemble.candidate(ensemble.client(ensemble.connectString(), Duration.ofSeconds(30)), "a");
         Leadership.Leading first = awaitLeading(a);
         LeaderElection b = candidate("b");
         awaitFollowing(b, "a");
@@ -75,7 +80,7 @@ class LeaderElectionTest {
         assertThat(a.current()).isEqualTo(new Leadership.Following(null, first.epoch()));
         Leadership.Leading second = awaitLeading(b);
         assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - closing))
-                .isLessThan(Ensemble.SESSION.toMillis() / 2); // did not wait for the session's end
+                .isLessThan(Repetitions.of(15_000, 1000)); // did not wait for the session's end
         assertThat(second.epoch()).isGreaterThan(first.epoch());
         LastChange change = b.lastChange().orElseThrow();
         assertThat(change.leader()).isEqualTo("b");

@@ -4,7 +4,8 @@ import static dev.handover.election.LeaderElectionTest.awaitLeading;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.handover.election.zookeeper.Await;
+import dev.handover.Await;
+import dev.handover.Tier;
 import dev.handover.election.zookeeper.TcpProxy;
 import dev.handover.leadership.Leadership;
 import java.nio.file.Path;
@@ -17,11 +18,13 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
+@Tag(Tier.SYSTEM)
 class LeaderTaskTest {
     @TempDir
     Path directory;

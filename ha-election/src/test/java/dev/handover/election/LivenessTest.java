@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.handover.election.zookeeper.Await;
+import dev.handover.Await;
+import dev.handover.FreePort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -106,10 +107,7 @@ class LivenessTest {
 
     @Test
     void shouldNotTakeForGoneWhatItHasNeverSeen() throws Exception {
-        int free;
-        try (ServerSocket unused = new ServerSocket(0)) {
-            free = unused.getLocalPort();
-        }
+        int free = FreePort.next();
         try (LivenessWatch watch = new LivenessWatch("w", null, who -> gone.add(who.instance()))) {
             watch.watch(leader("127.0.0.1:" + free)); // refuses from the start
             try (ServerSocket stranger = listenLater(free)) {

@@ -2,7 +2,7 @@ package dev.handover.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.election.zookeeper.Await;
+import dev.handover.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,7 +1,10 @@
 package dev.handover.election;
 
+import static dev.handover.election.CandidateProcess.next;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.harness.Child;
+import dev.handover.harness.Network;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,61 +21,61 @@ import org.junit.jupiter.api.io.TempDir;
 class MinorityIT {
     private static final Duration SESSION = Duration.ofSeconds(2);
 
+    private static final String MINORITY = "minority";
+    private static final String MAJORITY = "majority";
+
     @TempDir
     Path directory;
 
     private final List<QuorumServer> servers = new ArrayList<>();
-    private final List<CandidateProcess> candidates = new ArrayList<>();
+    private final List<Child> candidates = new ArrayList<>();
 
-    private QuorumServer server(SplitNetwork network, int id, int side, int syncLimit) throws Exception {
+    private QuorumServer server(Network network, int id, String side, int syncLimit) throws Exception {
         List<String> configuration = List.of(
                 "tickTime=500",
                 "initLimit=40",
                 "syncLimit=" + syncLimit,
-                "server.1=" + network.address(1) + ":2881:3881",
-                "server.2=" + network.address(1) + ":2882:3882",
-                "server.3=" + network.address(0) + ":2883:3883");
+                "server.1=" + network.address(MAJORITY) + ":2881:3881",
+                "server.2=" + network.address(MAJORITY) + ":2882:3882",
+                "server.3=" + network.address(MINORITY) + ":2883:3883");
         QuorumServer server = new QuorumServer(
-                network.within(side), directory.resolve("server" + id), id, network.address(side), configuration);
+                network.on(side), directory.resolve("server" + id), id, network.address(side), configuration);
         servers.add(server);
         return server;
     }
 
-    private CandidateProcess candidate(SplitNetwork network, int side, String name, String connectString)
-            throws Exception {
-        CandidateProcess candidate = new CandidateProcess(network.within(side), connectString, name, SESSION, false);
+    private Child candidate(Network network, String side, String name, String connectString) {
+        Child candidate = CandidateProcess.of(connectString, name, SESSION, false)
+                .under(network.on(side))
+                .start();
         candidates.add(candidate);
         return candidate;
     }
 
     @Test
     void shouldNotBelieveAServerThatHasLostItsQuorum() throws Exception {
-        try (SplitNetwork network = new SplitNetwork()) {
+        try (Network network = Network.isolated(List.of(MINORITY, MAJORITY))) {
             try {
-                QuorumServer minority = server(network, 3, 0, 40); // answers for 20 s
-                QuorumServer first = server(network, 1, 1, 3); // notices after 1.5 s
+                QuorumServer minority = server(network, 3, MINORITY, 40); // answers for 20 s
+                QuorumServer first = server(network, 1, MAJORITY, 3); // notices after 1.5 s
                 assertThat(minority.awaitMode()).isEqualTo("leader"); // the greater number of the two
                 first.awaitMode();
-                server(network, 2, 1, 3).awaitMode();
-                CandidateProcess a = candidate(network, 0, "a", QuorumServer.connectString(3, network.address(0)));
-                a.await("leads");
-                CandidateProcess b = candidate(
+                server(network, 2, MAJORITY, 3).awaitMode();
+                Child a = candidate(network, MINORITY, "a", QuorumServer.connectString(3, network.address(MINORITY)));
+                next(a, "leads");
+                Child b = candidate(
                         network,
-                        1,
+                        MAJORITY,
                         "b",
-                        QuorumServer.connectString(1, network.address(1)) + ","
-                                + QuorumServer.connectString(2, network.address(1)));
-                b.await("follows");
-                network.cut();
-                long led = Long.parseLong(b.await("leads"));
-                assertThat(Long.parseLong(a.await("believed"))).isLessThan(led);
+                        QuorumServer.connectString(1, network.address(MAJORITY)) + ","
+                                + QuorumServer.connectString(2, network.address(MAJORITY)));
+                next(b, "follows");
+                network.cut(MINORITY, MAJORITY);
+                long led = Long.parseLong(next(b, "leads"));
+                assertThat(Long.parseLong(next(a, "believed"))).isLessThan(led);
             } finally {
-                for (CandidateProcess candidate : candidates) {
-                    candidate.kill();
-                }
-                for (QuorumServer server : servers) {
-                    server.kill();
-                }
+                candidates.forEach(Child::close);
+                servers.forEach(QuorumServer::kill);
             }
         }
     }

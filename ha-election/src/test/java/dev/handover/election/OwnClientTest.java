@@ -3,11 +3,12 @@ package dev.handover.election;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.handover.election.zookeeper.Await;
+import dev.handover.Await;
+import dev.handover.FreePort;
+import dev.handover.Tier;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.TcpProxy;
 import dev.handover.leadership.Leadership;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +30,7 @@ class OwnClientTest {
     @TempDir
     Path directory;
 
+    /** The smoke test of the first tier. All other tests that run ZooKeeper are system tests. */
     @Test
     @Timeout(60)
     void shouldLeadAndGiveItsSessionBack() throws Exception {
@@ -39,13 +42,14 @@ class OwnClientTest {
             first.close();
             awaitLeading(zooKeeper.connectString(), "second").close();
         }
-        assertThat(Thread.getAllStackTraces().keySet())
-                .noneMatch(thread -> thread.getName().contains("Curator"));
+        Await.until("the threads of Curator end", () -> Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().contains("Curator")));
     }
 
     /** It could not create the chroot of its own connection. */
     @Test
     @Timeout(60)
+    @Tag(Tier.SYSTEM)
     void shouldCreateTheChrootOfItsConnectString() throws Exception {
         try (EmbeddedZooKeeper zooKeeper =
                 EmbeddedZooKeeper.builder().dataDirectory(directory).start()) {
@@ -87,6 +91,7 @@ class OwnClientTest {
 
     @Test
     @Timeout(60)
+    @Tag(Tier.SYSTEM)
     void shouldLeadWhereEveryAnswerTakesLong() throws Exception {
         try (EmbeddedZooKeeper zooKeeper =
                 EmbeddedZooKeeper.builder().dataDirectory(directory).start()) {
@@ -106,11 +111,9 @@ class OwnClientTest {
 
     @Test
     @Timeout(60)
+    @Tag(Tier.SYSTEM)
     void shouldSayThatZooKeeperIsAwayAndLeadWhenItComes() throws Exception {
-        int port;
-        try (ServerSocket unused = new ServerSocket(0)) {
-            port = unused.getLocalPort();
-        }
+        int port = FreePort.next();
         try (LeaderElection early = LeaderElection.builder("127.0.0.1:" + port, "/jobs/x")
                 .candidate("early")
                 .start()) {
@@ -154,6 +157,7 @@ class OwnClientTest {
 
     @Test
     @Timeout(60)
+    @Tag(Tier.SYSTEM)
     void shouldWorkWithTimeoutsAndPausesThatLastForEver() throws Exception {
         Duration forEver = ChronoUnit.FOREVER.getDuration();
         try (EmbeddedZooKeeper zooKeeper =

@@ -2,7 +2,7 @@ package dev.handover.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.election.zookeeper.Await;
+import dev.handover.Await;
 import dev.handover.election.zookeeper.ServerProcess;
 import dev.handover.election.zookeeper.TcpProxy;
 import dev.handover.leadership.Leadership;

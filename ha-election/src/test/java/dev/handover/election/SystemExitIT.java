@@ -4,14 +4,11 @@ import static dev.handover.election.LeaderElectionTest.awaitFollowing;
 import static dev.handover.election.LeaderElectionTest.awaitLeading;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
+import dev.handover.election.zookeeper.ServerProcess;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,40 +24,20 @@ class SystemExitIT {
     @Test
     void shouldGiveTheLeadershipAwayWithoutWaitingForATaskThatHasCalledSystemExit() throws Exception {
         Ensemble ensemble = new Ensemble(directory);
-        Process exiting = start(ensemble.connectString());
-        try (BufferedReader lines =
-                        new BufferedReader(new InputStreamReader(exiting.getInputStream(), StandardCharsets.US_ASCII));
-                OutputStream in = exiting.getOutputStream()) {
-            for (String line = lines.readLine(); !"leads".equals(line); line = lines.readLine()) {
-                assertThat(line).as("the process has ended early").isNotNull();
-            }
+        try (Child exiting = Program.java(Exiting.class, ServerProcess.LOGGING)
+                .with(ensemble.connectString())
+                .start()) {
+            exiting.awaitLine("'leads'", "leads"::equals);
             LeaderElection b = ensemble.candidate(ensemble.client(), "b");
             awaitFollowing(b, "a");
-            in.write('\n');
-            in.flush();
-            assertThat(exiting.waitFor(20, TimeUnit.SECONDS))
-                    .as("the process has ended")
-                    .isTrue();
-            assertThat(exiting.exitValue()).isEqualTo(STATUS);
+            exiting.writeLine("");
+
+            assertThat(exiting.awaitExit(Duration.ofSeconds(20))).isEqualTo(STATUS); // before the task's time-out
             awaitLeading(b);
             assertThat(b.lastChange().orElseThrow().reason()).isEqualTo("'a' has left");
         } finally {
-            exiting.destroyForcibly();
             ensemble.close();
         }
-    }
-
-    private static Process start(String connectString) throws IOException {
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dlogback.configurationFile=logback-election.xml",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Exiting.class.getName(),
-                        connectString)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
     }
 
     /** The process. */

@@ -4,7 +4,9 @@ import static dev.handover.election.LeaderElectionTest.awaitFollowing;
 import static dev.handover.election.LeaderElectionTest.awaitLeading;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.election.zookeeper.Await;
+import dev.handover.Await;
+import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.election.zookeeper.TcpProxy;
 import dev.handover.leadership.Leadership;
 import java.lang.reflect.InvocationTargetException;
@@ -27,12 +29,14 @@ import org.apache.curator.framework.listen.StandardListenerManager;
 import org.apache.curator.framework.state.ConnectionStateListener;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The known traps of Curator and ZooKeeper, one by one and at random. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class TwoBelieversTest {
     @TempDir
     Path directory;
@@ -64,6 +68,7 @@ class TwoBelieversTest {
     }
 
     @Test
+    @Tag(Repetitions.TAG)
     void shouldNotBelieveLongerThanItWasConfirmedThoughNobodySaysSo() throws Exception {
         TcpProxy proxy = ensemble.proxy();
         CuratorFramework silent = withoutEvents(ensemble.client(proxy.connectString(), Ensemble.SESSION));
@@ -83,8 +88,10 @@ class TwoBelieversTest {
         long from = System.nanoTime();
         Await.until("no longer valid", () -> !leading.isValid());
         assertThat(System.nanoTime() - from)
-                .isLessThanOrEqualTo(
-                        Ensemble.SESSION.dividedBy(2).plusMillis(300).toNanos());
+                .isLessThanOrEqualTo(Ensemble.SESSION
+                        .dividedBy(2)
+                        .plusMillis(Repetitions.of(5000, 300))
+                        .toNanos());
         awaitLeading(b);
         assertThat(stillValid).isFalse();
     }
@@ -199,8 +206,9 @@ class TwoBelieversTest {
     }
 
     @Test
+    @Tag(Repetitions.TAG)
     void shouldNeverHaveTwoBelieversWhateverIsCut() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Repetitions.seed();
         Random random = new Random(seed);
         List<TcpProxy> proxies = new ArrayList<>();
         List<LeaderElection> candidates = new ArrayList<>();

@@ -8,9 +8,11 @@ import static dev.handover.election.zookeeper.Samples.GROUP;
 import static dev.handover.election.zookeeper.Samples.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
+import dev.handover.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,9 +22,11 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag(Tier.SYSTEM)
 class BootArchiveTest {
     private static final String REPLICAS = "/handover/groups/orders/replicas";
 

@@ -4,6 +4,8 @@ import static dev.handover.coordination.RecordStore.NOT_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
+import dev.handover.Tier;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
@@ -20,10 +22,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Applications whose callbacks behave badly, and callers that are interrupted. */
+@Tag(Tier.SYSTEM)
 class CallbacksTest {
     private static final Duration FOR_EVER = ChronoUnit.FOREVER.getDuration();
 

@@ -2,6 +2,7 @@ package dev.handover.election.zookeeper;
 
 import static dev.handover.coordination.ConfigurationStore.NOT_EXISTING;
 
+import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.ReplicaId;

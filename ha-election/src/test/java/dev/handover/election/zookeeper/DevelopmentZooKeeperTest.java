@@ -3,18 +3,19 @@ package dev.handover.election.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The server in its own process, and instances of an application, which are processes as well. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag(Tier.SYSTEM)
 class DevelopmentZooKeeperTest {
     private static final byte[] CONTENT = {1, 2, 3};
 
@@ -50,15 +52,16 @@ class DevelopmentZooKeeperTest {
     @Test
     void shouldGiveAllInstancesOneServerThatOutlivesThem() throws Exception {
         Path data = directory();
-        List<Process> instances = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            instances.add(java(DevelopmentZooKeeperTest.class, data.toString()));
+        Program instance = Program.java(DevelopmentZooKeeperTest.class, ServerProcess.LOGGING)
+                .with(data.toString())
+                .errorsTo(temporary.resolve("errors"));
+        List<String> addresses;
+        try (Child a = instance.start();
+                Child b = instance.start();
+                Child c = instance.start()) {
+            addresses = List.of(a.nextLine(), b.nextLine(), c.nextLine());
+            List.of(a, b, c).forEach(Child::kill); // close would also kill the server, which is a descendant
         }
-        List<String> addresses = new ArrayList<>();
-        for (Process instance : instances) {
-            addresses.add(instance.inputReader(StandardCharsets.UTF_8).readLine());
-        }
-        instances.forEach(Process::destroyForcibly);
         assertThat(addresses.get(0)).startsWith("127.0.0.1:");
         assertThat(addresses).containsOnly(addresses.get(0));
         write(addresses.get(0));
@@ -68,14 +71,11 @@ class DevelopmentZooKeeperTest {
     }
 
     /** As Ctrl-C in the terminal where one of the instances runs. */
-    private static void interrupt(long pid) throws Exception {
-        Process kill = new ProcessBuilder("kill", "-INT", String.valueOf(pid)).start();
-        assertThat(kill.waitFor(20, TimeUnit.SECONDS)).isTrue();
-        assertThat(kill.exitValue()).isZero();
+    private static void interrupt(long pid) {
+        Program.of("sh", "-c", "kill -INT " + pid).succeed();
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldKeepPortAndDataOverRestarts() throws Exception {
         Path data = directory();
         String address = DevelopmentZooKeeper.start(data);
@@ -100,15 +100,14 @@ class DevelopmentZooKeeperTest {
         Path data = directory();
         DevelopmentZooKeeper.start(data);
         ProcessHandle server = process(data);
-        while (Files.exists(data)) { // it may be writing
+        Await.despiteExceptions("the directory is deleted, although the server may be writing", () -> {
             try (Stream<Path> files = Files.walk(data)) {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                     Files.deleteIfExists(file);
                 }
-            } catch (IOException e) {
-                assertThat(Files.exists(data)).as("%s", e).isTrue();
             }
-        }
+            return !Files.exists(data);
+        });
         server.onExit().get(20, TimeUnit.SECONDS);
     }
 
@@ -120,7 +119,6 @@ class DevelopmentZooKeeperTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldSayWhyItDoesNotStart() throws Exception {
         Path data = directory();
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
@@ -153,11 +151,16 @@ class DevelopmentZooKeeperTest {
         }
     }
 
-    private static String failure(int exitCode, String... arguments) throws Exception {
-        Process process = java(DevelopmentZooKeeper.class, arguments);
-        String said = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
-        assertThat(process.exitValue()).as(said).isEqualTo(exitCode);
+    /** Returns what the program writes to stderr. */
+    private String failure(int exitCode, String... arguments) throws IOException {
+        Path errors = Files.createTempFile(temporary, "errors", "");
+        Program.Result result = Program.java(DevelopmentZooKeeper.class, ServerProcess.LOGGING)
+                .with(arguments)
+                .env("LC_ALL", "C")
+                .errorsTo(errors)
+                .run();
+        String said = Files.readString(errors);
+        assertThat(result.exitCode()).as(said).isEqualTo(exitCode);
         return said;
     }
 
@@ -169,35 +172,19 @@ class DevelopmentZooKeeperTest {
         return Integer.parseInt(address.substring(address.indexOf(':') + 1));
     }
 
-    private static void write(String address) {
+    private static void write(String address) throws Exception {
         try (ZooKeeperConfigurationStore store = ZooKeeperConfigurationStore.connect(address)) {
-            RecordOutcome outcome = store.records()
-                    .compareAndSet("kept", RecordStore.NOT_EXISTING, CONTENT)
-                    .join();
+            RecordOutcome outcome = Await.get(store.records().compareAndSet("kept", RecordStore.NOT_EXISTING, CONTENT));
             assertThat(outcome).isInstanceOf(RecordOutcome.Applied.class);
         }
     }
 
-    private static byte[] read(String address) {
+    private static byte[] read(String address) throws Exception {
         try (ZooKeeperConfigurationStore store = ZooKeeperConfigurationStore.connect(address)) {
-            return store.records()
-                    .read("kept")
-                    .join()
+            return Await.get(store.records().read("kept"))
                     .map(VersionedRecord::content)
                     .orElseThrow();
         }
-    }
-
-    private static Process java(Class<?> program, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Dlogback.configurationFile=logback-election.xml",
-                "-cp",
-                System.getProperty("java.class.path"),
-                program.getName()));
-        command.addAll(List.of(arguments));
-        return new ProcessBuilder(command).start();
     }
 
     /** An instance of an application: says what it connects to, and stays. */

@@ -7,6 +7,8 @@ import static dev.handover.election.zookeeper.Samples.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
+import dev.handover.Tier;
 import dev.handover.coordination.CasOutcome;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -17,9 +19,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 import org.apache.zookeeper.util.ServiceUtils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag(Tier.SYSTEM)
 class EmbeddedZooKeeperTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three embedded members; directories are deleted. */
+@Tag(Tier.SYSTEM)
 class EmptiedMemberTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

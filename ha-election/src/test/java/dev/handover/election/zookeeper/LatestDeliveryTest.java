@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
+@Timeout(60)
 class LatestDeliveryTest {
     @Test
     void shouldNeverGoBackNorRepeat() {

@@ -8,7 +8,9 @@ import static dev.handover.election.zookeeper.Samples.configuration;
 import static dev.handover.election.zookeeper.Samples.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.Configuration;
+import dev.handover.Tier;
 import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.Reachability;
@@ -23,10 +25,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests and answers that get lost one by one, through a proxy: R10 case by case. */
+@Tag(Tier.SYSTEM)
 class LostMessagesTest {
     @TempDir
     static Path directory;

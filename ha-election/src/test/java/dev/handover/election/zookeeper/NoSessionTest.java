@@ -3,6 +3,8 @@ package dev.handover.election.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.handover.Await;
+import dev.handover.Tier;
 import dev.handover.election.LeaderElection;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +46,7 @@ class NoSessionTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldNameTheLimitOfConnections() throws Exception {
         List<LeaderElection> elections = new ArrayList<>();
         try (EmbeddedZooKeeper server = zooKeeper(2)) {
@@ -75,6 +79,7 @@ class NoSessionTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldTellOtherPortsFromZooKeeper() throws Exception {
         HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         http.start();

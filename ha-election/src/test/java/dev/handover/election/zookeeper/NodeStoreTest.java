@@ -8,9 +8,11 @@ import static dev.handover.election.zookeeper.Samples.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
+import dev.handover.Tier;
 import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
@@ -24,9 +26,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag(Tier.SYSTEM)
 class NodeStoreTest {
     private static final ReplicaId C = new ReplicaId(NodeId.of("c"), UUID.randomUUID());
 

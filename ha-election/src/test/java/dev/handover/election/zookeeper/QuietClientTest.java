@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.handover.Await;
 import dev.handover.FreePort;
 import dev.handover.GroupId;
 import dev.handover.Tier;
@@ -28,6 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /** What ZooKeeper's client and Curator write into the log while ZooKeeper is away. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class QuietClientTest {
     private static final Logger LIBRARIES = (Logger) LoggerFactory.getLogger("org.apache");
 
@@ -107,7 +109,6 @@ class QuietClientTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldLetAnElectionWaitForZooKeeperQuietly() throws Exception {
         try (LeaderElection election = LeaderElection.builder("127.0.0.1:" + port, "/jobs/billing")
                         .candidate("a")

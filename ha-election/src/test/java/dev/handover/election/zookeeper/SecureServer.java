@@ -1,16 +1,17 @@
 package dev.handover.election.zookeeper;
 
 import dev.handover.FreePort;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.server.ZooKeeperServerMain;
 
 /** ZooKeeper itself, in a process of its own with a configuration file as its documentation has it: clients come over TLS, and show a certificate. */
 final class SecureServer {
     private final Path directory;
     private final int port;
-    private Process process;
+    private Child process;
 
     SecureServer(Path directory) throws Exception {
         this.directory = directory;
@@ -44,25 +45,12 @@ final class SecureServer {
                         "ssl.trustStore.password=secret",
                         "admin.enableServer=false",
                         ""));
-        process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xshare:auto",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dlogback.configurationFile=logback-election.xml",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        ZooKeeperServerMain.class.getName(),
-                        settings.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                        directory.resolve("server.log").toFile()))
+        process = Program.java(ZooKeeperServerMain.class, ServerProcess.LOGGING)
+                .with(settings.toString())
                 .start();
     }
 
-    void kill() throws InterruptedException {
-        process.destroyForcibly(); // SIGKILL
-        if (!process.waitFor(20, TimeUnit.SECONDS)) {
-            throw new AssertionError("process " + process.pid() + " survived SIGKILL");
-        }
+    void kill() {
+        process.close();
     }
 }

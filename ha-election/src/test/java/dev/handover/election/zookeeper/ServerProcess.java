@@ -1,29 +1,29 @@
 package dev.handover.election.zookeeper;
 
 import dev.handover.FreePort;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A ZooKeeper server in a process of its own, to be killed, paused, wiped and started again on the same port and directory. */
 public final class ServerProcess {
+    /** The option that gives a JVM the logging of this module's tests. */
+    public static final String LOGGING = "-Dlogback.configurationFile=logback-election.xml";
+
     private final Path directory;
     private final int port;
     private final List<String> ensemble;
-    private Process process;
+    private Child process;
 
     /** One alone; returns when it serves. */
-    public ServerProcess(Path directory) throws Exception {
+    public ServerProcess(Path directory) {
         this.directory = directory;
         port = FreePort.next();
         ensemble = List.of();
@@ -43,7 +43,7 @@ public final class ServerProcess {
     }
 
     /** Three that know each other; returns when all serve. */
-    public static List<ServerProcess> ensemble(Path directory) throws Exception {
+    public static List<ServerProcess> ensemble(Path directory) {
         List<EnsembleMember> members = EnsembleOfThree.members();
         List<ServerProcess> servers = new ArrayList<>();
         for (EnsembleMember member : members) {
@@ -66,43 +66,24 @@ public final class ServerProcess {
     }
 
     /** Returns when it serves. */
-    public void start() throws Exception {
+    public void start() {
         launch();
         awaitServing();
     }
 
-    private void launch() throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xshare:auto",
-                "-XX:TieredStopAtLevel=1",
-                "-Dlogback.configurationFile=logback-election.xml",
-                "-cp",
-                System.getProperty("java.class.path"),
-                ServerProcess.class.getName(),
-                directory.toString(),
-                String.valueOf(port)));
-        command.addAll(ensemble);
-        process = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
+    private void launch() {
+        process = Program.java(ServerProcess.class, LOGGING)
+                .with(directory.toString(), String.valueOf(port))
+                .with(ensemble)
                 .start();
     }
 
-    private void awaitServing() throws Exception {
-        BufferedReader out =
-                new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-        for (String line = out.readLine(); !"serving".equals(line); line = out.readLine()) {
-            if (line == null) {
-                throw new IOException("the server process has ended with " + process.waitFor());
-            }
-        }
+    private void awaitServing() {
+        process.awaitLine("'serving'", "serving"::equals);
     }
 
-    public void kill() throws InterruptedException {
-        process.destroyForcibly(); // SIGKILL
-        if (!process.waitFor(10, TimeUnit.SECONDS)) {
-            throw new AssertionError("process " + process.pid() + " survived SIGKILL");
-        }
+    public void kill() {
+        process.close();
     }
 
     /** Kills it, and deletes all that it has stored. */
@@ -115,21 +96,12 @@ public final class ServerProcess {
         }
     }
 
-    public void pause() throws Exception {
-        signal("STOP");
+    public void pause() {
+        process.pause();
     }
 
-    public void resume() throws Exception {
-        signal("CONT");
-    }
-
-    private void signal(String name) throws Exception {
-        Process kill = new ProcessBuilder("kill", "-" + name, String.valueOf(process.pid()))
-                .inheritIO()
-                .start();
-        if (!kill.waitFor(10, TimeUnit.SECONDS) || kill.exitValue() != 0) {
-            throw new AssertionError("kill -" + name + " " + process.pid() + " failed");
-        }
+    public void resume() {
+        process.resume();
     }
 
     /** The server's own process: ends with the test that started it, whose end closes standard input. */

@@ -6,7 +6,9 @@ import static dev.handover.election.zookeeper.Samples.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
+import dev.handover.Tier;
 import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.election.LeaderElection;
@@ -24,12 +26,14 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Credentials and access lists, on a real server. */
 @Timeout(60)
+@Tag(Tier.SYSTEM)
 class ZooKeeperAccessTest {
     private static final GroupId GROUP = GroupId.of("orders");
     private static final ZooKeeperAccess ORDERS = ZooKeeperAccess.digest("orders", "secret");

@@ -8,8 +8,10 @@ import static dev.handover.election.zookeeper.Samples.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.FreePort;
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.ConfigurationStoreContract;
@@ -32,9 +34,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag(Tier.SYSTEM)
 class ZooKeeperConfigurationStoreTest extends ConfigurationStoreContract {
     @TempDir
     static Path directory;

@@ -8,6 +8,7 @@ import static dev.handover.election.zookeeper.Samples.configuration;
 import static dev.handover.election.zookeeper.Samples.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.coordination.CasOutcome;

@@ -3,6 +3,8 @@ package dev.handover.election.zookeeper;
 import static dev.handover.coordination.RecordStore.NOT_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
+import dev.handover.Tier;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.RecordStoreContract;
@@ -19,9 +21,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag(Tier.SYSTEM)
 class ZooKeeperRecordsTest extends RecordStoreContract {
     @TempDir
     static Path directory;

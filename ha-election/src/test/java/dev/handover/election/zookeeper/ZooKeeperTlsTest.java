@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Against ZooKeeper itself with TLS: store, election and a client of one's own; and what is said when something does not fit. */
 @Timeout(300)
+@Tag(Tier.SYSTEM)
 class ZooKeeperTlsTest {
     private static final String PASSWORD = "secret";
     private static final long SOON_SECONDS = 100;
@@ -182,7 +183,6 @@ class ZooKeeperTlsTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldSayWhatDoesNotFit() throws Exception {
         Path data = directory.resolve("plain");
         try (EmbeddedZooKeeper plain =
