@@ -2,6 +2,7 @@ package dev.handover.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message;
@@ -52,7 +53,7 @@ class BackPressureTest {
                 in.u16("group");
                 assertThat(in.i64("epoch")).isEqualTo(i); // all that was accepted, in order
             }
-            a.until("room again", node -> node.send(S, new Ack(7, 7, 7)));
+            Await.until("room again", () -> a.send(S, new Ack(7, 7, 7)));
             Stranger.Frame last = s.read();
             assertThat(last.type()).isEqualTo(Wire.ACK);
         }

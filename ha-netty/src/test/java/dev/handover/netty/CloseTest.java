@@ -3,6 +3,7 @@ package dev.handover.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.replication.protocol.Message.Goodbye;
 import io.netty.bootstrap.Bootstrap;
@@ -101,13 +102,8 @@ class CloseTest {
                 .count();
     }
 
-    private static void awaitNoThread(String name) throws InterruptedException {
-        for (Thread thread : Thread.getAllStackTraces().keySet()) {
-            if (thread.getName().startsWith(name)) {
-                thread.join(10_000);
-            }
-        }
-        assertThat(threads(name)).isZero();
+    private static void awaitNoThread(String name) {
+        Await.until("no thread " + name, () -> threads(name) == 0);
     }
 
     @ParameterizedTest

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.replication.protocol.Message.Goodbye;
@@ -70,13 +71,10 @@ class HandshakeTest {
             a.transport.connectTo(
                     Map.of(far, InetSocketAddress.createUnresolved("no-such-host.invalid", 7101), b.id, b.address()));
             a.await("connected", b.id);
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-            while (List.copyOf(lines.list).stream().noneMatch(line -> line.getFormattedMessage()
-                    .contains("a: cannot reach far: this machine does not know the host no-such-host.invalid,"
-                            + " which far announces"))) {
-                assertThat(System.nanoTime()).as("%s", lines.list).isLessThan(end);
-                Thread.sleep(20);
-            }
+            String expected =
+                    "a: cannot reach far: this machine does not know the host no-such-host.invalid, which far announces";
+            Await.value(expected, () -> List.copyOf(lines.list), logged -> logged.stream()
+                    .anyMatch(line -> line.getFormattedMessage().contains(expected)));
             assertThat(a.count("refused"))
                     .as("that is no proof that it is dead")
                     .isZero();
@@ -248,23 +246,21 @@ class HandshakeTest {
         return frame;
     }
 
+    private static boolean isAccepted(Node a) throws IOException {
+        try (Stranger next = new Stranger(a.address())) {
+            next.hello("s", "a");
+            return next.read().type() == Wire.HELLO;
+        }
+    }
+
     @Test
     void shouldReplaceAProcessThatHasFallenSilent() throws Exception {
         try (Node a = Node.start("a", true, 0, s -> s.silenceTimeout(Duration.ofSeconds(2)));
                 Stranger silent = new Stranger(a.address())) {
             join(silent, a, UUID.randomUUID());
             a.await("connected", S);
-            int refused = 0;
-            boolean accepted = false;
-            while (!accepted) {
-                try (Stranger next = new Stranger(a.address())) {
-                    next.hello("s", "a");
-                    accepted = next.read().type() == Wire.HELLO;
-                    refused += accepted ? 0 : 1;
-                }
-                Thread.sleep(20);
-            }
-            assertThat(refused).as("at first, it may be alive").isPositive();
+            assertThat(isAccepted(a)).as("at first, it may be alive").isFalse();
+            Await.until("another process of s is accepted", () -> isAccepted(a));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.handover.netty;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
@@ -9,20 +10,16 @@ import dev.handover.replication.transport.Hello;
 import dev.handover.replication.transport.TransportListener;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** A transport with a listener that writes down what it is told. */
 final class Node implements TransportListener, AutoCloseable {
     static final GroupId GROUP = GroupId.of("orders");
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     /** One call of the listener. */
     record Call(String what, NodeId peer, String detail, long nanos) {
@@ -118,7 +115,8 @@ final class Node implements TransportListener, AutoCloseable {
 
     /** Waits until the peer's n-th call of that kind. */
     Call await(String what, NodeId peer, int n) {
-        until(what + " " + peer + " (" + n + ")", node -> node.nth(what, peer, n) != null);
+        Await.until(
+                () -> what + " " + peer + " (" + n + "); " + id + " saw " + calls(), () -> nth(what, peer, n) != null);
         return nth(what, peer, n);
     }
 
@@ -131,28 +129,12 @@ final class Node implements TransportListener, AutoCloseable {
     }
 
     void awaitMessages(long count) {
-        until(count + " messages", node -> node.messages >= count);
-    }
-
-    synchronized void until(String expected, Predicate<Node> condition) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        try {
-            while (!condition.test(this)) {
-                long left = deadline - System.nanoTime();
-                if (left <= 0) {
-                    throw new AssertionError(id + " has waited in vain for " + expected + "; it saw " + messages
-                            + " messages and " + calls);
-                }
-                wait(Math.max(1, left / 1_000_000));
-            }
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
-        }
+        Await.until(
+                () -> count + " messages; " + id + " saw " + messages() + " and " + calls(), () -> messages() >= count);
     }
 
     private synchronized void note(String what, NodeId peer, String detail) {
         calls.add(new Call(what, peer, detail, System.nanoTime()));
-        notifyAll();
     }
 
     @Override
@@ -207,7 +189,6 @@ final class Node implements TransportListener, AutoCloseable {
         if (keepMessages) {
             received.add(envelope);
         }
-        notifyAll();
     }
 
     @Override
@@ -216,19 +197,15 @@ final class Node implements TransportListener, AutoCloseable {
             note("receivedAll without a message", id, "");
         }
         untold = 0;
-        notifyAll();
     }
 
     /** Waits until the end of the reading was told behind every message. */
-    synchronized void awaitReceivedAll() throws InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (untold > 0) {
-            long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
-            if (left <= 0) {
-                throw new AssertionError(untold + " messages were not followed by receivedAll within " + PATIENCE);
-            }
-            wait(left);
-        }
+    void awaitReceivedAll() {
+        Await.value("no message without a receivedAll after it", this::untold, count -> count == 0);
+    }
+
+    private synchronized long untold() {
+        return untold;
     }
 
     @Override

@@ -1,21 +1,19 @@
 package dev.handover.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.BufferedReader;
+import dev.handover.Tier;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
+import dev.handover.io.IoErrors;
+import dev.handover.io.OpenFiles;
 import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,51 +30,42 @@ import org.junit.jupiter.api.Timeout;
  * A process of a node that has no file descriptor left for a while: ports that are dialled, and peers that it dials.
  */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class ScarceDescriptorsTest {
-    private static final Path SHELL = Path.of("/bin/sh");
     private static final int DIALS = 20;
     /** Not one of the Java runtime, which begins with WARNING. */
     private static final Pattern LOGGED_WARNING = Pattern.compile("\\bWARN\\b");
 
     @Test
     void shouldNeitherSpinNorFloodTheLogAndServeAgainAfterwards() throws Exception {
-        assumeTrue(Files.isExecutable(SHELL), "needs a shell, to limit the descriptors of a process");
-        Process child = new ProcessBuilder(
-                        SHELL.toString(),
-                        "-c",
-                        "ulimit -n 200; exec \"$@\"",
-                        "sh",
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Poor.class.getName())
-                .redirectErrorStream(true)
-                .start();
         List<Socket> dialled = new ArrayList<>();
-        List<String> said = new ArrayList<>();
-        try (BufferedReader lines =
-                        new BufferedReader(new InputStreamReader(child.getInputStream(), StandardCharsets.UTF_8));
-                OutputStream orders = child.getOutputStream()) {
-            int port = Integer.parseInt(until(lines, "port ", said));
-            until(lines, "none left", said);
+        List<String> said;
+        try (Child child = Program.java(Poor.class)
+                .under(List.of("sh", "-c", "ulimit -n 200; exec \"$@\"", "sh"))
+                .env("LC_ALL", "C")
+                .start()) {
+            int port = Integer.parseInt(next(child, "port "));
+            next(child, "none left");
             for (int i = 0; i < DIALS; i++) { // the kernel accepts them, the process cannot
                 dialled.add(new Socket(InetAddress.getLoopbackAddress(), port));
             }
-            orders.write('\n');
-            orders.flush();
-            long busyMillis = Long.parseLong(until(lines, "busy ", said));
+            child.writeLine("");
+            long busyMillis = Long.parseLong(next(child, "busy "));
             assertThat(busyMillis).as("processor time in 2000 ms").isLessThan(500);
-            until(lines, "given back", said);
+            next(child, "given back");
             try (Stranger guest = new Stranger(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
                 guest.hello("s", "poor");
                 assertThat(guest.read().type()).isEqualTo(Wire.HELLO);
             }
-            orders.write('\n');
+            child.writeLine("");
+            child.awaitExit();
+            said = child.lines().stream()
+                    .takeWhile(line -> !line.equals("given back"))
+                    .toList();
         } finally {
             for (Socket socket : dialled) {
                 socket.close();
             }
-            assertThat(child.waitFor(20, TimeUnit.SECONDS)).isTrue();
         }
         assertThat(said.stream().filter(line -> LOGGED_WARNING.matcher(line).find() || line.contains("\tat ")))
                 .singleElement()
@@ -88,14 +78,10 @@ class ScarceDescriptorsTest {
                 .containsIgnoringCase("too many open files");
     }
 
-    private static String until(BufferedReader lines, String beginning, List<String> said) throws IOException {
-        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-            said.add(line);
-            if (line.startsWith(beginning)) {
-                return line.substring(beginning.length());
-            }
-        }
-        throw new AssertionError("ended without '" + beginning + "': " + said);
+    /** Returns the rest of the next line with this beginning. */
+    private static String next(Child child, String beginning) {
+        return child.nextLine("'" + beginning + "'", line -> line.startsWith(beginning))
+                .substring(beginning.length());
     }
 
     /** Has a transport, takes all descriptors, and gives them back when told. */
@@ -108,6 +94,9 @@ class ScarceDescriptorsTest {
                     Node unreached = Node.start("b", true)) {
                 System.out.println("port " + node.address().getPort());
                 busyNanos(); // what is needed below must be loaded before
+                // Unlike a jar, a directory of classes needs a descriptor for each class. This initializes nothing.
+                assertThat(IoErrors.class.getNestMembers()).isNotEmpty();
+                assertThat(OpenFiles.class.getNestMembers()).isNotEmpty();
                 node.transport.connectTo(Map.of(first.id, first.address()));
                 node.await("connected", first.id);
                 Deque<FileInputStream> all = new ArrayDeque<>();

@@ -3,14 +3,17 @@ package dev.handover.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Key stores and trust stores, and what is said of those that do not do. */
+@Tag(Tier.SYSTEM)
 class TlsOptionsTest {
     private static final char[] PASSWORD = Certificates.PASSWORD.toCharArray();
 

@@ -3,7 +3,9 @@ package dev.handover.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.netty.TlsOptions.PeerCheck;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message.Ack;
@@ -30,6 +32,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who is let in with TLS, who is not, and what is said. */
 @Timeout(60)
+@Tag(Tier.SYSTEM)
 class TlsTest {
     @TempDir
     private static Path directory;
@@ -299,13 +303,13 @@ class TlsTest {
             replace(live.resolve("crt"), second); // whose key is another one: not used before that is there, too
             assertThat(shown(b)).isEqualTo("CN=b,O=Handover");
             replace(live.resolve("key"), directory.resolve("b2.key"));
-            awaitShown(b, "CN=b,O=Second");
+            Await.value("the new certificate", () -> shown(b), "CN=b,O=Second"::equals);
             replace(live.resolve("crt"), certificates.pem("a", true)); // another node's
             replace(live.resolve("key"), directory.resolve("a.key"));
             assertThat(shown(b)).isEqualTo("CN=b,O=Second");
             replace(live.resolve("key"), directory.resolve("b.key"));
             replace(live.resolve("crt"), certificates.pem("b", true));
-            awaitShown(b, "CN=b,O=Handover");
+            Await.value("the new certificate", () -> shown(b), "CN=b,O=Handover"::equals);
             b.transport.renew(certificates.options("b2"));
             assertThat(shown(b)).isEqualTo("CN=b,O=Second");
             assertThatThrownBy(() -> b.transport.renew(certificates.options("a")))
@@ -340,13 +344,6 @@ class TlsTest {
             return ((X509Certificate) socket.getSession().getPeerCertificates()[0])
                     .getSubjectX500Principal()
                     .getName();
-        }
-    }
-
-    private static void awaitShown(Node node, String subject) throws Exception {
-        long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-        while (!shown(node).equals(subject)) {
-            assertThat(System.nanoTime()).as("until " + subject + " is shown").isLessThan(deadline);
         }
     }
 

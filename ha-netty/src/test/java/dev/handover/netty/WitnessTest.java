@@ -5,18 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
+import dev.handover.FreePort;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.harness.Child;
+import dev.handover.harness.Program;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.admin.VoterClient;
 import dev.handover.replication.storage.StorageOptions;
-import java.io.BufferedReader;
-import java.io.File;
-import java.io.InputStreamReader;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +25,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,18 +52,10 @@ class WitnessTest {
     }
 
     /** Returns a list of voters on free ports. */
-    private static String voters(String... names) throws Exception {
-        List<ServerSocket> taken = new ArrayList<>();
-        List<String> voters = new ArrayList<>();
-        for (String name : names) {
-            ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
-            taken.add(socket);
-            voters.add(name + "=127.0.0.1:" + socket.getLocalPort());
-        }
-        for (ServerSocket socket : taken) {
-            socket.close();
-        }
-        return String.join(",", voters);
+    private static String voters(String... names) {
+        return Stream.of(names)
+                .map(name -> name + "=127.0.0.1:" + FreePort.next())
+                .collect(Collectors.joining(","));
     }
 
     private static int port(String voters, String name) {
@@ -106,47 +100,29 @@ class WitnessTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldBeTheThirdVoterOfAPairInAProcessOfItsOwn() throws Exception {
         String voters = voters("a", "b", "w");
-        Process witness = new ProcessBuilder(
-                        System.getProperty("java.home") + File.separator + "bin" + File.separator + "java",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Xmx64m",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Witness.class.getName(),
+        try (Child witness = Program.java(Witness.class, "-Xmx64m")
+                .with(
                         "w",
                         "0.0.0.0:" + port(voters, "w"),
                         voters,
                         directory.resolve("w").toString())
-                .redirectErrorStream(true)
-                .start();
-        try (BufferedReader out = new BufferedReader(new InputStreamReader(witness.getInputStream(), US_ASCII))) {
+                .start()) {
             ReplicatedLog a = application("a", voters);
             ReplicatedLog b = application("b", voters);
             assertThat(submit(a)).isEqualTo("1");
             b.awaitInSync(LONG).get(60, TimeUnit.SECONDS);
-            List<String> lines = new ArrayList<>();
-            String line = out.readLine();
-            while (line != null && !line.startsWith("w votes")) { // after lines of the log
-                lines.add(line);
-                line = out.readLine();
-            }
-            assertThat(line).as(String.join("\n", lines)).isEqualTo("w votes, voters [a, b, w]");
+            assertThat(witness.awaitLine("its state", line -> line.startsWith("w votes")))
+                    .isEqualTo("w votes, voters [a, b, w]");
             nodes.remove("a").close();
             assertThat(submit(b)).as("b and the witness decide").isEqualTo("2");
             Await.until(
-                    LONG,
-                    () -> "b alone is in sync",
+                    "b alone is in sync",
                     () -> b.status().configuration().inSync().size() == 1);
-            witness.toHandle().destroy(); // SIGTERM
-            while (out.readLine() != null) {
-                // until its end
-            }
-            assertThat(witness.waitFor(30, TimeUnit.SECONDS)).isTrue();
-            assertThat(witness.exitValue()).isZero();
-        } finally {
-            witness.destroyForcibly();
+            witness.terminate();
+            assertThat(witness.awaitExit()).isZero();
         }
     }
 
@@ -162,14 +138,12 @@ class WitnessTest {
         nodes.remove("a").close();
         nodes.remove("b").close();
         HaNode last = nodes.get("c");
-        Await.until(LONG, () -> "c alone cannot decide", () -> !last.voterStatus()
-                .orElseThrow()
-                .canDecide());
+        Await.until(
+                "c alone cannot decide", () -> !last.voterStatus().orElseThrow().canDecide());
 
         HaNode witness = witness("a", voters);
-        Await.until(LONG, () -> "c and the witness can", () -> last.voterStatus()
-                .orElseThrow()
-                .canDecide());
+        Await.until(
+                "c and the witness can", () -> last.voterStatus().orElseThrow().canDecide());
         assertThat(submit(c)).isEqualTo("2");
         assertThat(witness.groups()).isEmpty();
         assertThatThrownBy(() -> application("a", voters))
@@ -200,7 +174,7 @@ class WitnessTest {
         Files.move(file, directory.resolve("lost"));
 
         HaNode waiting = witness("a", voters);
-        Await.until(LONG, () -> "a says why it does not vote", () -> waiting.voterStatus()
+        Await.until("a says why it does not vote", () -> waiting.voterStatus()
                 .orElseThrow()
                 .problem()
                 .contains("voter a: has data of groups, but no voter's file"));
@@ -208,9 +182,7 @@ class WitnessTest {
 
         HaNode founding = witness("a", voters, "--new-store");
         Await.until(
-                LONG,
-                () -> "a votes",
-                () -> founding.voterStatus().orElseThrow().missing().isEmpty());
+                "a votes", () -> founding.voterStatus().orElseThrow().missing().isEmpty());
         assertThat(founding.records().read("any").get(20, TimeUnit.SECONDS)).isEmpty();
     }
 

@@ -4,13 +4,11 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import dev.handover.FreePort;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Tier;
 import dev.handover.netty.NettyTransport;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,20 +23,12 @@ class SitesOverSlowLinkTest {
     private static final GroupId GROUP = GroupId.of("g");
     private static final Duration LONG = Duration.ofSeconds(60);
 
-    private final int first;
-    private final int second;
+    private final int first = FreePort.next();
+    private final int second = FreePort.next();
     private final AtomicInteger copied = new AtomicInteger();
 
     @TempDir
     Path directory;
-
-    SitesOverSlowLinkTest() throws IOException {
-        try (ServerSocket one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            first = one.getLocalPort();
-            second = other.getLocalPort();
-        }
-    }
 
     private HaNode.Builder node(String id, int port) {
         return HaNode.builder(NodeId.of(id))
@@ -98,7 +88,7 @@ class SitesOverSlowLinkTest {
 
             try (HaNode b = second(toFirst)) {
                 b.join(GROUP, this::count);
-                Await.until(LONG, () -> copied + " of 500 are copied", () -> copied.get() == 500);
+                Await.until(() -> copied + " of 500 are copied", () -> copied.get() == 500);
             }
         }
     }

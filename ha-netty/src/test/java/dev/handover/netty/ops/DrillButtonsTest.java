@@ -1,7 +1,6 @@
 package dev.handover.netty.ops;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserContext;
@@ -20,7 +19,6 @@ import dev.handover.continuity.DrillReport;
 import dev.handover.continuity.Drills;
 import dev.handover.continuity.Failure;
 import dev.handover.continuity.Targets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +53,6 @@ class DrillButtonsTest {
 
     @BeforeEach
     void open() throws Exception {
-        assumeTrue(Files.isExecutable(CHROMIUM), CHROMIUM + " is not there: apt-get install chromium");
         DrillOptions drills = DrillOptions.DEFAULTS.withSettle(Duration.ZERO);
         Targets unreachable = Targets.NONE.with(Failure.HAND_OVER, Duration.ofNanos(1));
         nodes = new TwoNodes(

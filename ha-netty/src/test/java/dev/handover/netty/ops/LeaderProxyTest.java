@@ -3,6 +3,7 @@ package dev.handover.netty.ops;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.Registration;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -196,7 +197,7 @@ class LeaderProxyTest {
             client.shutdownOutput();
             clients.add(client);
         }
-        TwoNodes.await("all are waiting", () -> proxy.stats().open() == clients.size());
+        Await.until("all are waiting", () -> proxy.stats().open() == clients.size());
         route.set(a);
         for (int i = 0; i < clients.size(); i++) {
             Socket server = a.next();
@@ -208,7 +209,7 @@ class LeaderProxyTest {
         for (Socket client : clients) {
             assertThat(hear(client, 6)).isEqualTo("answer");
         }
-        TwoNodes.await("nothing is left open", () -> proxy.stats().open() == 0);
+        Await.until("nothing is left open", () -> proxy.stats().open() == 0);
     }
 
     @Test
@@ -226,7 +227,7 @@ class LeaderProxyTest {
         assertThat(hear(client, 6)).isEqualTo("answer");
         server.shutdownOutput();
         assertThat(client.getInputStream().read()).isEqualTo(-1);
-        TwoNodes.await("nothing is left open", () -> proxy.stats().open() == 0);
+        Await.until("nothing is left open", () -> proxy.stats().open() == 0);
     }
 
     @Test
@@ -246,7 +247,7 @@ class LeaderProxyTest {
                     }
                 })
                 .isInstanceOf(SocketException.class);
-        TwoNodes.await("nothing is left open", () -> proxy.stats().open() == 0);
+        Await.until("nothing is left open", () -> proxy.stats().open() == 0);
     }
 
     @Test
@@ -271,14 +272,10 @@ class LeaderProxyTest {
         writer.setDaemon(true);
         writer.start();
         long[] seen = {-1};
-        TwoNodes.await("it stands still", () -> {
+        Await.until("it stands still", () -> {
             long before = seen[0];
             seen[0] = proxy.stats().bytesToLeader();
-            try {
-                Thread.sleep(200);
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-            }
+            Thread.sleep(200);
             return seen[0] > 0 && seen[0] == before;
         });
         assertThat(seen[0]).isLessThan(total / 2); // what the kernel buffers, and no more
@@ -321,14 +318,14 @@ class LeaderProxyTest {
         LeaderRoute known = keep(LeaderRoute.of(nodes.logB, node -> node.value().equals("a") ? atA : atB));
         LeaderRoute asking = keep(LeaderRoute.asking(
                 TwoNodes.GROUP, Map.of(opsA.address(), atA, opsB.address(), atB), Duration.ofMillis(20)));
-        TwoNodes.await("both know a", () -> atA.equals(known.leader()) && atA.equals(asking.leader()));
+        Await.until("both know a", () -> atA.equals(known.leader()) && atA.equals(asking.leader()));
         nodes.logA.handOver().get(20, TimeUnit.SECONDS);
-        TwoNodes.await("both know b", () -> atB.equals(known.leader()) && atB.equals(asking.leader()));
+        Await.until("both know b", () -> atB.equals(known.leader()) && atB.equals(asking.leader()));
         LeaderProxy proxy = keep(LeaderProxy.builder(asking).start());
         say(client(proxy), "to b");
         assertThat(hear(b.next(), 4)).isEqualTo("to b");
         asking.close();
-        TwoNodes.await("its thread ends", () -> Thread.getAllStackTraces().keySet().stream()
+        Await.until("its thread ends", () -> Thread.getAllStackTraces().keySet().stream()
                 .noneMatch(thread -> thread.getName().equals("leader-route-g")));
     }
 }

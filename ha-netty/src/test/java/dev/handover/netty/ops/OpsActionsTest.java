@@ -1,7 +1,6 @@
 package dev.handover.netty.ops;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.BrowserType;
@@ -10,9 +9,11 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import dev.handover.Await;
 import dev.handover.Redundancy;
 import dev.handover.Registration;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.guard.Guard;
 import dev.handover.guard.GuardRegistry;
@@ -32,7 +33,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,6 +45,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,7 +77,7 @@ class OpsActionsTest {
                     : plan.withApprovalBefore(Duration.ofMinutes(1), SwitchStep.COMMIT);
         });
         server = nodes.keep(OpsServer.builder(nodes.modelA).actions(TOKEN).start());
-        TwoNodes.await(
+        Await.until(
                 "blue is live, and green there",
                 () -> status().contains("\"switch\"") && status().contains("blue is live"));
     }
@@ -121,8 +122,8 @@ class OpsActionsTest {
         return response.body().strip();
     }
 
-    private void awaitStep(SwitchStep step) throws InterruptedException {
-        TwoNodes.await(step + " is seen", () -> green.status().step() == step && status().contains(step + " to "));
+    private void awaitStep(SwitchStep step) {
+        Await.until(step + " is seen", () -> green.status().step() == step && status().contains(step + " to "));
     }
 
     @Test
@@ -135,24 +136,24 @@ class OpsActionsTest {
 
         assertThat(done("rehearse", "shop", "")).contains("the switch to green is in step PREPARE, blue is live");
         awaitStep(SwitchStep.REHEARSED);
-        TwoNodes.await("the next may begin", () -> status().contains("\"switch\""));
+        Await.until("the next may begin", () -> status().contains("\"switch\""));
         assertThat(done("switch", "shop", "green")).contains("PREPARE");
-        TwoNodes.await("it waits for an approval", () -> green.status().reason().contains("SWITCH waits"));
-        TwoNodes.await("and may be approved", () -> status().contains("\"approve\""));
+        Await.until("it waits for an approval", () -> green.status().reason().contains("SWITCH waits"));
+        Await.until("and may be approved", () -> status().contains("\"approve\""));
         assertThat(act("switch", "shop", "green", "shop", true).body()).contains("is not offered");
         assertThat(done("approve", "shop", "")).isEqualTo("SWITCH is approved");
         awaitStep(SwitchStep.COMMITTED);
-        TwoNodes.await("green leads", () -> nodes.logB.status().role() == Role.LEADER);
+        Await.until("green leads", () -> nodes.logB.status().role() == Role.LEADER);
         assertThat(status()).contains("green is live", "COMMITTED to green, green is live");
 
-        TwoNodes.await("the way back is another switch", () -> status().contains("\"targets\":[\"blue\"]"));
+        Await.until("the way back is another switch", () -> status().contains("\"targets\":[\"blue\"]"));
         done("switch", "shop", "blue");
-        TwoNodes.await("blue leads", () -> nodes.logA.status().role() == Role.LEADER);
-        TwoNodes.await("it is watched", () -> green.status().step() == SwitchStep.BAKE);
-        TwoNodes.await("and may be taken back", () -> status().contains("\"abort\""));
+        Await.until("blue leads", () -> nodes.logA.status().role() == Role.LEADER);
+        Await.until("it is watched", () -> green.status().step() == SwitchStep.BAKE);
+        Await.until("and may be taken back", () -> status().contains("\"abort\""));
         assertThat(done("abort", "shop", "")).contains("ROLL_BACK, green is live");
         awaitStep(SwitchStep.ROLLED_BACK);
-        TwoNodes.await("green leads again", () -> nodes.logB.status().role() == Role.LEADER);
+        Await.until("green leads again", () -> nodes.logB.status().role() == Role.LEADER);
     }
 
     private Partitions partitions(HaNode node) {
@@ -167,17 +168,15 @@ class OpsActionsTest {
         Partitions a = partitions(nodes.a);
         Partitions b = partitions(nodes.b);
         nodes.keep(nodes.modelA.partitions(a)::close);
-        TwoNodes.await(
-                "two for each", () -> a.balance().led() == 2 && b.balance().led() == 2);
-        TwoNodes.await(
-                "settled", () -> status().contains("\"name\":\"counters\",\"level\":\"ok\",\"state\":\"settled\""));
+        Await.until("two for each", () -> a.balance().led() == 2 && b.balance().led() == 2);
+        Await.until("settled", () -> status().contains("\"name\":\"counters\",\"level\":\"ok\",\"state\":\"settled\""));
         assertThat(act("drain", "counters", "", "counters", false).statusCode()).isEqualTo(401);
         assertThat(done("drain", "counters", "")).isEqualTo("no longer leads any partition");
-        TwoNodes.await("b leads all", () -> b.balance().led() == 4);
-        TwoNodes.await("it is shown", () -> status().contains("draining [a]"));
+        Await.until("b leads all", () -> b.balance().led() == 4);
+        Await.until("it is shown", () -> status().contains("draining [a]"));
         assertThat(act("drain", "counters", "", "counters", true).body()).contains("is not offered");
         assertThat(done("resume", "counters", "")).startsWith("gets its share again");
-        TwoNodes.await(
+        Await.until(
                 "two for each again",
                 () -> a.balance().led() == 2 && b.balance().led() == 2);
     }
@@ -199,7 +198,7 @@ class OpsActionsTest {
     void shouldSayAtOnceThatNothingCanBeGivenAway() throws Exception {
         green.close();
         nodes.logB.close();
-        TwoNodes.await("a is alone", () -> {
+        Await.until("a is alone", () -> {
             Redundancy redundancy = nodes.logA.status().redundancy();
             return nodes.logA.status().role() == Role.LEADER
                     && redundancy != null
@@ -265,8 +264,8 @@ class OpsActionsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldLetAnOperatorSwitchTakeBackPauseAndSeeGuardsInABrowser() throws Exception {
-        assumeTrue(Files.isExecutable(CHROMIUM), CHROMIUM + " is not there: apt-get install chromium");
         Billing billing = new Billing();
         nodes.keep(nodes.modelA.election("billing", billing)::close);
         GuardRegistry guards = GuardRegistry.create();

@@ -34,6 +34,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -197,25 +198,11 @@ class OpsServerTest {
         HttpResponse<Stream<String>> events =
                 HTTP.send(HttpRequest.newBuilder(uri(a, "/events")).build(), BodyHandlers.ofLines());
         assertThat(events.headers().firstValue("content-type")).contains("text/event-stream");
-        LinkedBlockingQueue<String> lines = new LinkedBlockingQueue<>();
-        Thread reader = new Thread(() -> {
-            try (Stream<String> body = events.body()) {
-                body.forEach(lines::add);
-            } catch (UncheckedIOException e) {
-                lines.add("the server ends");
-            }
-        });
-        reader.setDaemon(true);
-        reader.start();
+        BlockingQueue<String> lines = collect(events.body());
         assertThat(lines.poll(10, TimeUnit.SECONDS)).startsWith("data: {\"at\":");
         String text = "said at " + System.nanoTime();
         nodes.modelA.report(OpsLevel.OK, "note", "g", text, null);
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-        String line = "";
-        while (!line.contains(text)) {
-            line = lines.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-            assertThat(line).isNotNull();
-        }
+        awaitEvent(lines, text);
     }
 
     @Test
@@ -235,9 +222,11 @@ class OpsServerTest {
                 .build();
         Registration shown = nodes.modelA.items(OpsGuards.guards(guards));
         Registration shownToo = nodes.modelA.items(OpsGuards.endpoints(prices));
-        HttpResponse<InputStream> events =
-                HTTP.send(HttpRequest.newBuilder(uri(a, "/events")).build(), BodyHandlers.ofInputStream());
-        try (BufferedReader lines = new BufferedReader(new InputStreamReader(events.body(), StandardCharsets.UTF_8))) {
+        try (InputStream events = HTTP.send(
+                        HttpRequest.newBuilder(uri(a, "/events")).build(), BodyHandlers.ofInputStream())
+                .body()) {
+            BlockingQueue<String> lines =
+                    collect(new BufferedReader(new InputStreamReader(events, StandardCharsets.UTF_8)).lines());
             awaitEvent(
                     lines,
                     "\"name\":\"stock\",\"level\":\"ok\",\"state\":\"closed\"",
@@ -273,17 +262,26 @@ class OpsServerTest {
         assertThat(get(a, "/status.json").body()).doesNotContain("\"name\":\"stock\"", "\"name\":\"prices/");
     }
 
-    private static void awaitEvent(BufferedReader lines, String... parts) throws IOException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(15);
-        String line = "";
-        while (!Stream.of(parts).allMatch(line::contains)) {
-            assertThat(System.nanoTime() - end)
-                    .as("%s in %s", List.of(parts), line)
-                    .isNegative();
-            String next = lines.readLine();
-            assertThat(next).as("the stream goes on").isNotNull();
-            line = next.isEmpty() ? line : next;
-        }
+    /** Reads on another thread, because a read from the HTTP client has no limit. */
+    private static BlockingQueue<String> collect(Stream<String> body) {
+        BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+        Thread reader = new Thread(() -> {
+            try (body) {
+                body.filter(line -> !line.isEmpty()).forEach(lines::add);
+            } catch (UncheckedIOException e) {
+                lines.add("the stream has ended: " + e);
+            }
+        });
+        reader.setDaemon(true);
+        reader.start();
+        return lines;
+    }
+
+    private static void awaitEvent(BlockingQueue<String> lines, String... parts) {
+        Await.value(
+                "an event with " + List.of(parts),
+                () -> lines.poll(15, TimeUnit.SECONDS),
+                line -> line != null && Stream.of(parts).allMatch(line::contains));
     }
 
     @Test
@@ -315,7 +313,7 @@ class OpsServerTest {
         if (nodes.logA.status().role() != Role.LEADER) {
             nodes.logB.handOver().get(10, TimeUnit.SECONDS);
         }
-        TwoNodes.await("a leads", () -> nodes.logA.status().role() == Role.LEADER);
+        Await.until("a leads", () -> nodes.logA.status().role() == Role.LEADER);
         HttpResponse<String> unconfirmed =
                 send(action(a, "transfer", "subject=g&target=b").header("Authorization", "Bearer " + TOKEN));
         assertThat(unconfirmed.statusCode()).isEqualTo(400);
@@ -329,7 +327,7 @@ class OpsServerTest {
                 .header("Authorization", "Bearer " + TOKEN));
         assertThat(done.body()).startsWith("b leads epoch");
         assertThat(done.statusCode()).isEqualTo(200);
-        TwoNodes.await("b leads", () -> nodes.logB.status().role() == Role.LEADER);
+        Await.until("b leads", () -> nodes.logB.status().role() == Role.LEADER);
     }
 
     @Test
@@ -405,7 +403,7 @@ class OpsServerTest {
                     socket.close();
                 }
             }
-            TwoNodes.await("room again", () -> {
+            Await.until("room again", () -> {
                 try {
                     return get(small, "/events").statusCode() == 503;
                 } catch (Exception e) {

@@ -4,6 +4,8 @@ import static java.net.http.HttpResponse.BodyHandlers.ofString;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
+import dev.handover.Tier;
 import dev.handover.netty.Certificates;
 import dev.handover.netty.RenewableTls;
 import dev.handover.netty.TlsOptions;
@@ -33,12 +35,14 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The operations port with TLS: everything it serves, and what it says to whoever does not fit. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class OpsTlsTest {
     private static final String TOKEN = "0123456789abcdef";
     private static final InetSocketAddress CLIENTS = new InetSocketAddress("127.0.0.1", 1);
@@ -205,7 +209,7 @@ class OpsTlsTest {
         try (OpsServer following = OpsServer.builder(nodes.modelB).tls(files).start()) {
             assertThat(shown(following)).isEqualTo("CN=a");
             replace("renewed", certificate, key);
-            TwoNodes.await("the renewed certificate is shown", () -> shows("CN=renewed", following));
+            Await.until("the renewed certificate is shown", () -> shows("CN=renewed", following));
             following.renew(certificates.options("a"));
             assertThat(shown(following)).isEqualTo("CN=a");
             assertThatThrownBy(() -> following.renew(certificates.options("old")))
@@ -253,10 +257,10 @@ class OpsTlsTest {
                 });
                 RenewableTls renewed = RenewableTls.of("route", certificates.options("renewed"));
                 LeaderRoute other = asking(plain, renewed)) {
-            TwoNodes.await("it asks in vain", () -> questions.get() > 2);
+            Await.until("it asks in vain", () -> questions.get() > 2);
             assertThat(route.leader()).isNull();
             own.set(renewed.get());
-            TwoNodes.await("the leader is found", () -> CLIENTS.equals(route.leader()));
+            Await.until("the leader is found", () -> CLIENTS.equals(route.leader()));
             assertThat(other.leader()).isNull();
         }
     }

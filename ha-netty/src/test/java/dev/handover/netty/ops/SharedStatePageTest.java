@@ -2,7 +2,6 @@ package dev.handover.netty.ops;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserType;
@@ -17,7 +16,6 @@ import dev.handover.replication.MailMachine;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.shared.SharedLock;
 import dev.handover.shared.SharedState;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +40,6 @@ class SharedStatePageTest {
     @Test
     @Tag(Tier.SYSTEM)
     void shouldShowNamesAsTextOnAPhone(@TempDir Path directory) throws Exception {
-        assumeTrue(Files.isExecutable(CHROMIUM), CHROMIUM + " is not there: apt-get install chromium");
         try (TwoNodes nodes = new TwoNodes(directory);
                 Playwright playwright = Playwright.create(
                         new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")))) {

@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Two nodes of one group in this process; a leads. */
@@ -78,16 +77,6 @@ final class TwoNodes implements AutoCloseable {
     <T extends AutoCloseable> T keep(T resource) {
         opened.add(0, resource);
         return resource;
-    }
-
-    static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + LONG.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("not within " + LONG + ": " + what);
-            }
-            Thread.sleep(5);
-        }
     }
 
     @Override
