@@ -126,23 +126,60 @@ class HeldUpTest {
 
     @Test
     void shouldGiveTheOtherResultsWhileOneCallbackBlocks() throws Exception {
-        cluster.settings = builder -> builder.commandTimeout(Duration.ofSeconds(20));
+        cluster.settings = builder -> builder.commandTimeout(LONG);
         Running a = cluster.startInSync("a").get(0);
-        CountDownLatch attached = new CountDownLatch(1);
-        NodeLoop loop = a.node().runtime().loop();
-        loop.run(() -> hold(attached)); // so that all commands are committed, and applied, together
+        EventLoopLog eventLoop = a.log().onEventLoop(Runnable::run);
+        // Commands wait until their session is open, and two sessions may be opened in different batches.
+        a.log().submit(bytes("opens a session")).get(20, TimeUnit.SECONDS);
+        eventLoop.submit(bytes("opens another session")).get(20, TimeUnit.SECONDS);
+        CountDownLatch attached = holdEventLoop(a); // so that all commands are committed, and applied, together
         List<CompletableFuture<byte[]>> together = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             together.add(a.log().submit(bytes("c" + i)));
         }
-        CompletableFuture<byte[]> inEventLoop =
-                a.log().onEventLoop(Runnable::run).submit(bytes("e"));
+        together.add(eventLoop.submit(bytes("e")));
         together.get(3).thenRun(this::block);
         attached.countDown();
-        for (CompletableFuture<byte[]> one : together) {
-            assertThat(one).succeedsWithin(LONG);
-        }
-        assertThat(inEventLoop).succeedsWithin(LONG);
+
+        // A thread that waits in get() may run the future's callbacks, so this one polls.
+        assertThat(blocks.await(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(a.journal().commands).as("applied before the callback").hasSize(2 + together.size());
+        Await.until("all have a result", () -> together.stream().allMatch(CompletableFuture::isDone));
+        assertThat(together).noneMatch(CompletableFuture::isCompletedExceptionally);
+    }
+
+    /** Only the blocked thread may call the state machine, so a command of a later batch has no result yet. */
+    @Test
+    void shouldTimeOutACommandThatIsCommittedWhileACallbackBlocksAndApplyItLater() throws Exception {
+        cluster.settings = builder -> builder.commandTimeout(Duration.ofSeconds(3));
+        Running a = cluster.startInSync("a").get(0);
+        CountDownLatch attached = holdEventLoop(a);
+        a.log().submit(bytes("first")).thenRun(this::block);
+        attached.countDown();
+        assertThat(blocks.await(20, TimeUnit.SECONDS)).isTrue();
+
+        assertThat(a.log().submit(bytes("later")))
+                .failsWithin(LONG)
+                .withThrowableThat()
+                .havingCause()
+                .isInstanceOf(OutcomeUnknownException.class);
+        assertThat(a.journal().commands).containsExactly("first");
+
+        go.countDown();
+        assertThat(a.log().submit(bytes("last"))).succeedsWithin(LONG);
+        assertThat(a.journal().commands).containsExactly("first", "later", "last");
+    }
+
+    /** Returns when the event loop is held. It takes all later tasks at once when the latch is opened. */
+    private static CountDownLatch holdEventLoop(Running node) {
+        CountDownLatch held = new CountDownLatch(1);
+        CountDownLatch released = new CountDownLatch(1);
+        node.node().runtime().loop().run(() -> {
+            held.countDown();
+            hold(released);
+        });
+        hold(held);
+        return released;
     }
 
     private static void hold(CountDownLatch latch) {
