@@ -99,6 +99,9 @@ public sealed interface HaEvent {
      * A step of a leadership transfer by the reporting replica. {@code nanos} is its monotonic clock, for differences
      * only. The new leader reports its own steps as {@link TakeOver}.
      *
+     * <p>The steps of one group are reported in order. Steps of different groups that happen at almost the same time
+     * may be reported in either order.
+     *
      * @param target null while it is not chosen
      * @param epoch epoch of the new leader; the present one before the transfer is proposed
      */

@@ -7,23 +7,28 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
+import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaClosedException;
 import dev.handover.Role;
 import dev.handover.TransferRefusedException;
+import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.protocol.PreferredMoves;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -227,10 +232,17 @@ class PreferredLeaderTest {
                 .hasCauseInstanceOf(TransferRefusedException.class);
     }
 
+    /**
+     * Counts the transfers that wait for the configuration store. Events cannot be counted instead: within one turn of
+     * the event loop, the start of a transfer may be published before the end of the one whose place it has taken.
+     */
     @Test
     void shouldGiveTheGroupsOfANodeThatDrainsAwayAFewAtATime() throws Exception {
         int groups = 12;
-        cluster.settings = builder -> builder.failureTimeout(Duration.ofMillis(300));
+        HeldTransfers held = new HeldTransfers();
+        cluster.settings = builder -> builder.failureTimeout(Duration.ofMillis(300))
+                .drainTimeout(Duration.ofSeconds(40)) // no transfer loses its place within the test's time limit
+                .configurationStore(held.before(cluster.store.connect()));
         HaNode a = cluster.node("a");
         HaNode b = cluster.node("b");
         try {
@@ -243,33 +255,76 @@ class PreferredLeaderTest {
                     (node == a ? onA : onB).add(log);
                 }
             }
-            List<HaEvent.Transfer> steps = new CopyOnWriteArrayList<>(); // in their order
-            a.events().subscribe(event -> {
-                if (event instanceof HaEvent.Transfer step) {
-                    steps.add(step);
-                }
-            });
-            a.drain(TestCluster.LONG).get(25, TimeUnit.SECONDS);
-            assertThat(onA)
-                    .as("all are given away when it is said so")
-                    .noneMatch(log -> log.status().role() == Role.LEADER);
+            CompletableFuture<Void> drained = a.drain(Duration.ofSeconds(100));
+            LongSupplier led = () -> onA.stream()
+                    .filter(log -> log.status().role() == Role.LEADER)
+                    .count();
+            while (!drained.isDone()) {
+                Await.until(
+                        "every place is taken, or no group is left for it",
+                        () -> drained.isDone()
+                                || held.count() >= Math.max(1, Math.min(PreferredMoves.AT_MOST, led.getAsLong())));
+                held.releaseOne();
+            }
+            drained.get();
+            assertThat(led.getAsLong())
+                    .as("groups that it leads after the drain")
+                    .isZero();
             Await.until("b leads all", () -> onB.stream()
                     .allMatch(log -> log.status().role() == Role.LEADER));
-            Await.until(
-                    "the last step of each is told",
-                    () -> steps.stream().filter(step -> step.step().isLast()).count() >= groups);
-            int underWay = 0;
-            int most = 0;
-            for (HaEvent.Transfer step : steps) {
-                underWay += step.step() == HaEvent.TransferStep.ASKED
-                        ? 1
-                        : step.step().isLast() ? -1 : 0;
-                most = Math.max(most, underWay);
-            }
-            assertThat(most).as("most at a time in %s", steps).isBetween(1, PreferredMoves.AT_MOST);
+            assertThat(held.most()).as("most transfers at a time").isEqualTo(PreferredMoves.AT_MOST);
         } finally {
+            held.releaseAll();
             a.close();
             b.close();
+        }
+    }
+
+    /** Holds the proposals of transfers to a preferred leader before they reach the configuration store. */
+    private static final class HeldTransfers {
+        private final Map<GroupId, CompletableFuture<Void>> gates = new LinkedHashMap<>();
+        private boolean open;
+        private long most;
+
+        ConfigurationStore before(ConfigurationStore store) {
+            InvocationHandler handler = (proxy, method, arguments) -> {
+                if (method.getName().equals("compareAndSet")
+                        && arguments[2] instanceof Configuration next
+                        && next.reason().contains("is preferred")) {
+                    GroupId group = (GroupId) arguments[0];
+                    return gate(group).thenCompose(released -> store.compareAndSet(group, (int) arguments[1], next));
+                }
+                Object result = method.invoke(store, arguments);
+                return method.getName().equals("forNode") ? before((ConfigurationStore) result) : result;
+            };
+            return (ConfigurationStore) Proxy.newProxyInstance(
+                    ConfigurationStore.class.getClassLoader(), new Class<?>[] {ConfigurationStore.class}, handler);
+        }
+
+        private synchronized CompletableFuture<Void> gate(GroupId group) {
+            CompletableFuture<Void> gate = gates.computeIfAbsent(group, first -> new CompletableFuture<>());
+            if (open) {
+                gate.complete(null);
+            }
+            most = Math.max(most, count());
+            return gate;
+        }
+
+        synchronized long count() {
+            return gates.values().stream().filter(gate -> !gate.isDone()).count();
+        }
+
+        synchronized long most() {
+            return most;
+        }
+
+        synchronized void releaseOne() {
+            gates.values().stream().filter(gate -> !gate.isDone()).findFirst().ifPresent(gate -> gate.complete(null));
+        }
+
+        synchronized void releaseAll() {
+            open = true;
+            gates.values().forEach(gate -> gate.complete(null));
         }
     }
 
