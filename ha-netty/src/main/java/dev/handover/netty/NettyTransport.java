@@ -129,9 +129,10 @@ public final class NettyTransport implements Transport, Expiring {
         InetSocketAddress local = (InetSocketAddress) server.localAddress();
         InetSocketAddress address = reachableAt(local);
         running = new Running(self, loop, thread, hub, server, address);
-        thread.whenLost(() -> guarded.lost("its thread " + self
+        String lossReason = "its thread " + self // built now, because there may be no memory for it later
                 + "-transport has ended by an error, probably because the process has no memory left"
-                + " (OutOfMemoryError)"));
+                + " (OutOfMemoryError)";
+        thread.whenLost(() -> guarded.lost(lossReason));
         if (tls != null && secured != null) {
             watch = new TlsWatch(self.value(), tls, secured.checkFilesEvery());
         }

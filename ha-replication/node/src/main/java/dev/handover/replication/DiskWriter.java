@@ -490,6 +490,11 @@ final class DiskWriter extends Worker {
      * determine it (R15).
      */
     private void failed(LogWrites volume, Throwable e) {
+        if (e instanceof OutOfMemoryError) {
+            // The event of the fault is lost if the heap stays full. If this line fails, too, the thread ends and
+            // reports that without memory.
+            LOG.error("{} the log could not be written, so this replica stops", volume.replica.label(), e);
+        }
         end(
                 volume,
                 DirectoryWatch.absence(volume)

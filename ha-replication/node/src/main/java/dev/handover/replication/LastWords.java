@@ -24,6 +24,7 @@ final class LastWords {
     LastWords(NodeId self) {
         line = ("[" + self + "] This node has stopped itself: " + NO_MEMORY + System.lineSeparator())
                 .getBytes(StandardCharsets.UTF_8);
+        write(new byte[0]); // the first call may load classes, which needs memory
     }
 
     /** Returns the reason for callers and the log. */
@@ -33,20 +34,23 @@ final class LastWords {
                     + (e instanceof OutOfMemoryError
                             ? ", with more memory if it has no leak"
                             : ", and report this with the log's lines before it");
-        } catch (OutOfMemoryError none) {
+        } catch (OutOfMemoryError | LinkageError | InternalError none) { // linking wraps an OutOfMemoryError
             say();
             return NO_MEMORY;
         }
     }
 
-    private synchronized void say() {
-        if (!said) {
-            said = true;
-            try {
-                ERR.write(line);
-            } catch (IOException e) {
-                // There is no other place to report it.
-            }
+    /** Writes the prepared line, unless it was written before. Needs no memory on the heap. */
+    synchronized void say() {
+        said = said || write(line);
+    }
+
+    private static boolean write(byte[] bytes) {
+        try {
+            ERR.write(bytes);
+            return true;
+        } catch (IOException | OutOfMemoryError e) {
+            return false; // there is no other place to report it; the next call tries again
         }
     }
 }

@@ -122,7 +122,7 @@ final class NodeRuntime implements SlownessWatch.Host {
                 transport::execute,
                 this::lookAtSnapshots,
                 this::lookAtTransfers);
-        threads.whenFailed(this::threadFailed);
+        threads.whenFailed(this::threadFailed, this::stopWithoutMemory);
         loop = threads.loop();
         loop.observedBy(slowness);
         disk = threads.disk();
@@ -182,6 +182,12 @@ final class NodeRuntime implements SlownessWatch.Host {
         }
     }
 
+    /** Refuses all requests, and reports the reason on the standard error output. Needs no memory. */
+    private void stopWithoutMemory() {
+        refuseAll(LastWords.NO_MEMORY);
+        lastWords.say();
+    }
+
     /** Refuses all requests. Needs no memory. The replicas are stopped properly as soon as there is some. */
     private void refuseAll(String reason) {
         loop.silence();
@@ -192,10 +198,16 @@ final class NodeRuntime implements SlownessWatch.Host {
 
     /** Stops all replicas, because a node without transport would lead groups that no other node can use. */
     void transportLost(String why) {
-        String reason = "the transport has ended: " + why + ". It has stopped itself; restart the process";
-        refuseAll(reason);
-        for (Replica replica : replicas()) {
-            loop.run(() -> replica.shutdown().nodeFailed(reason));
+        try {
+            String reason = "the transport has ended: " + why + ". It has stopped itself; restart the process";
+            refuseAll(reason);
+            for (Replica replica : replicas()) {
+                loop.run(() -> replica.shutdown().nodeFailed(reason));
+            }
+            LOG.error("[{}] {}", self, reason); // the events of the replicas are lost if the heap is full
+        } catch (OutOfMemoryError | LinkageError | InternalError e) {
+            stopWithoutMemory();
+            throw e; // the transport calls again after an OutOfMemoryError
         }
     }
 

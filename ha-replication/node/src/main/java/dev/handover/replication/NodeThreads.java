@@ -53,10 +53,15 @@ final class NodeThreads {
         rehearsing = new Rehearsing(name + "-rehearsal", options.protocol());
     }
 
-    /** Sets the action for the case that one of the threads ends with an error. Call it before the start. */
-    void whenFailed(BiConsumer<Worker, Throwable> action) {
+    /**
+     * Sets the actions for the case that one of the threads ends with an error. Call it before the start.
+     *
+     * @param withoutMemory runs if there is no memory for the action or for the log line; must not allocate
+     */
+    void whenFailed(BiConsumer<Worker, Throwable> action, Runnable withoutMemory) {
         for (Worker worker : workers()) {
             worker.whenFailed(e -> action.accept(worker, e));
+            worker.whenNoMemory(withoutMemory);
         }
     }
 

@@ -47,6 +47,7 @@ abstract class Worker {
     private volatile boolean killed;
     private volatile @Nullable Throwable helperFailure;
     private volatile Consumer<Throwable> whenFailed = e -> {};
+    private volatile Runnable whenNoMemory = () -> {};
     /** The error that has ended the thread. */
     private @Nullable Throwable failure;
     // Created in advance, because there may be no memory for them when they are needed.
@@ -131,6 +132,14 @@ abstract class Worker {
     /** Sets the action that runs on this thread if an error ends it. Call it before the start. */
     final void whenFailed(Consumer<Throwable> action) {
         whenFailed = action;
+    }
+
+    /**
+     * Sets the action that runs on this thread each time one of its last steps fails for lack of memory. The action
+     * must not allocate. Call it before the start.
+     */
+    final void whenNoMemory(Runnable action) {
+        whenNoMemory = action;
     }
 
     /** Notes that a part of a task is done. On this thread. */
@@ -264,7 +273,8 @@ abstract class Worker {
 
     /**
      * Runs one of the last steps of this thread. If there is not enough memory for it, it is repeated until there is,
-     * or until the node is closed.
+     * or until the node is closed. Any step may need memory, if only for a string literal that is used for the first
+     * time, so {@link #whenNoMemory} does what cannot wait.
      */
     private void insist(Runnable step) {
         for (int attempt = 1; ; attempt++) {
@@ -272,10 +282,12 @@ abstract class Worker {
                 step.run();
                 return;
             } catch (OutOfMemoryError e) {
+                whenNoMemory.run();
                 if (ending && attempt >= LAST_ATTEMPTS) {
                     return;
                 }
-            } catch (LinkageError e) { // a class could not be loaded, probably for lack of memory
+            } catch (LinkageError | InternalError e) { // code could not be linked, probably for lack of memory
+                whenNoMemory.run();
                 if (attempt >= LAST_ATTEMPTS) {
                     return;
                 }

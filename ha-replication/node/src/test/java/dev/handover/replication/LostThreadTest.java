@@ -4,21 +4,29 @@ import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.HandoverException;
 import dev.handover.Role;
 import dev.handover.replication.TestCluster.Journal;
 import dev.handover.replication.TestCluster.Running;
+import dev.handover.replication.storage.LogStore;
+import java.lang.reflect.Proxy;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** An error that nothing expects ends a thread of the node. */
 @Timeout(60)
@@ -37,6 +45,40 @@ class LostThreadTest {
             threads.add(Thread.currentThread().getName());
             return super.apply(command);
         }
+    }
+
+    /** The event of the fault is not enough, because listeners get no events while the heap is full. */
+    @Test
+    void shouldLogOnTheDiskThreadThatThereWasNoMemoryForAWrite() throws Exception {
+        AtomicBoolean full = new AtomicBoolean();
+        cluster.settings = builder -> builder.logStores((directory, group, node, listener) ->
+                withoutMemory(cluster.logs.open(directory, group, node, listener), full));
+        ReplicatedLog log = cluster.startInSync("a").get(0).log();
+        Logger logger = (Logger) LoggerFactory.getLogger(DiskWriter.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            full.set(true);
+            assertThat(log.submit(bytes("x"))).failsWithin(LONG);
+            Await.until("it stops", () -> log.status().role() == Role.FAULTED);
+        } finally {
+            logger.detachAppender(lines);
+        }
+        assertThat(lines.list).anySatisfy(line -> {
+            assertThat(line.getFormattedMessage()).contains("[g a]", "this replica stops");
+            assertThat(line.getThrowableProxy().getClassName()).isEqualTo(OutOfMemoryError.class.getName());
+        });
+    }
+
+    private static LogStore withoutMemory(LogStore store, AtomicBoolean full) {
+        return (LogStore) Proxy.newProxyInstance(
+                LogStore.class.getClassLoader(), new Class<?>[] {LogStore.class}, (proxy, method, arguments) -> {
+                    if (full.get() && method.getName().equals("force")) {
+                        throw new OutOfMemoryError("of the test");
+                    }
+                    return method.invoke(store, arguments);
+                });
     }
 
     @ParameterizedTest

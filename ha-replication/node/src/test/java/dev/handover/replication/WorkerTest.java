@@ -10,6 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WorkerTest {
     private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -75,6 +77,23 @@ class WorkerTest {
         });
         assertThat(reported.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(attempts).hasValue(4);
+    }
+
+    /** The JDK wraps an OutOfMemoryError in the other two errors when it links a lambda or a concatenation. */
+    @ParameterizedTest
+    @ValueSource(classes = {OutOfMemoryError.class, BootstrapMethodError.class, InternalError.class})
+    void shouldDoWhatNeedsNoMemoryIfItCannotReportItsEnd(Class<? extends Error> type) throws Exception {
+        Error again = type.getConstructor().newInstance();
+        CountDownLatch done = new CountDownLatch(1);
+        worker.whenFailed(e -> {
+            throw again;
+        });
+        worker.whenNoMemory(done::countDown);
+        worker.start();
+        worker.tryRun(() -> {
+            throw new OutOfMemoryError("first");
+        });
+        assertThat(done.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
     private static void awaitQuietly(CountDownLatch latch) {
