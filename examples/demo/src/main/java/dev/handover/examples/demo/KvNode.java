@@ -21,15 +21,14 @@ final class KvNode implements AutoCloseable {
     private static final long EXIT_SECONDS = 10;
     /**
      * JVM options of the servers. The heap is small, because after a SIGKILL the kernel frees the memory before it
-     * closes the sockets. It uses large pages, because they are freed faster. Only the fast JIT compiler is used,
-     * because a restarted JVM shares two cores with all other processes.
+     * closes the sockets. Only the fast JIT compiler is used, because a restarted JVM shares two cores with all other
+     * processes.
      */
-    static final List<String> JVM_OPTIONS = List.of(
+    private static final List<String> JVM_OPTIONS = List.of(
             "-Xms96m",
             "-Xmx96m",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
-            "-XX:+UseTransparentHugePages",
             "-XX:-UsePerfData",
             "--enable-native-access=ALL-UNNAMED", // for Netty; newer Java runtimes warn without it
             "-Dlogback.configurationFile=demo-server-logback.xml"); // logs microseconds, for the timeline
@@ -61,7 +60,7 @@ final class KvNode implements AutoCloseable {
         this.directory = directory;
         command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(JVM_OPTIONS);
+        command.addAll(jvmOptions(System.getProperty("os.name")));
         moreJvmOptions.forEach(option -> command.add(option.replace("{id}", id)));
         command.addAll(List.of("-cp", kvServerJar + File.pathSeparator + ownClasses()));
         command.addAll(List.of(
@@ -70,6 +69,18 @@ final class KvNode implements AutoCloseable {
         command.addAll(List.of("--data", directory.resolve("data").toString()));
         command.addAll(List.of("--resp", text(resp), "--peer", text(peer)));
         command.addAll(store);
+    }
+
+    /**
+     * Returns the JVM options of the servers on this operating system. Linux frees huge pages faster after a SIGKILL.
+     * On other systems, a JVM does not start with that option.
+     */
+    static List<String> jvmOptions(String osName) {
+        List<String> options = new ArrayList<>(JVM_OPTIONS);
+        if (osName.equals("Linux")) {
+            options.add("-XX:+UseTransparentHugePages");
+        }
+        return options;
     }
 
     String id() {
@@ -125,7 +136,7 @@ final class KvNode implements AutoCloseable {
         if (running == null || !running.isAlive()) {
             throw new IllegalStateException("node " + id + " is not running");
         }
-        running.destroy();
+        running.toHandle().destroy(); // Process.destroy also closes standard input, at which Tether may halt the JVM
     }
 
     /** Waits until the process has ended. */

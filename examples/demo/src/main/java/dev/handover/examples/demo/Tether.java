@@ -1,5 +1,7 @@
 package dev.handover.examples.demo;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
 
@@ -7,7 +9,7 @@ import java.util.Arrays;
  * Runs another main class, and ends the process as soon as the demo is no longer its parent. If the demo dies in any
  * way, even by {@code kill -9}, the kernel assigns another parent, so no server is left running. This class polls the
  * parent instead of waiting for the end of standard input, because a JVM that exits waits 0.3 s for a thread in such a
- * read.
+ * read. It waits for the end of standard input only if the parent is unknown, as on Linux without {@code /proc}.
  */
 final class Tether {
     private static final long LOOK_MILLIS = 100;
@@ -40,8 +42,10 @@ final class Tether {
                     .isPresent()) {
                 Thread.sleep(LOOK_MILLIS);
             }
-        } catch (InterruptedException e) {
-            System.err.println("tether: interrupted");
+            // The demo has ended, or the system does not report the parent. The pipe ends with the demo in both cases.
+            System.in.transferTo(OutputStream.nullOutputStream());
+        } catch (InterruptedException | IOException e) {
+            System.err.println("tether: cannot watch the demo: " + e);
         }
         Runtime.getRuntime().halt(143);
     }
