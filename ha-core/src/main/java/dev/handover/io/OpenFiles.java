@@ -1,5 +1,6 @@
 package dev.handover.io;
 
+import java.io.File;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,7 @@ public final class OpenFiles {
 
         /**
          * Returns how many descriptors are open. The result is {@link #limit} if they cannot be counted because none is
-         * left.
+         * left, and 0 if the system does not report them.
          */
         long open();
     }
@@ -110,10 +111,18 @@ public final class OpenFiles {
             }
             try {
                 long open = SYSTEM.getOpenFileDescriptorCount();
-                return open < 0 ? limit() : open;
-            } catch (InternalError e) { // counting needs a descriptor
-                return limit();
+                return open < 0 ? uncounted() : open;
+            } catch (InternalError e) {
+                return uncounted();
             }
+        }
+
+        /**
+         * Returns the number to assume when counting has failed. On Linux, the JDK lists a directory in {@code /proc},
+         * which needs a descriptor. If that directory does not exist, the failure is no sign that they are used up.
+         */
+        private long uncounted() {
+            return new File("/proc/self/fd").exists() ? limit() : 0; // exists() needs no descriptor
         }
     }
 }
