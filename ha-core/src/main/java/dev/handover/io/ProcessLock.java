@@ -53,7 +53,7 @@ public final class ProcessLock implements AutoCloseable {
         FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FileLock lock = null;
         try {
-            lock = channel.tryLock();
+            lock = FileSystemRules.current().tryLock(channel, false);
             return lock == null ? null : new ProcessLock(file, channel);
         } finally {
             if (lock == null) {

@@ -3,9 +3,7 @@ package dev.handover.io;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /** Writes small files atomically. */
@@ -31,12 +29,10 @@ public final class WholeFile {
             }
             channel.force(true);
         }
-        Files.move(written, whole, StandardCopyOption.ATOMIC_MOVE);
+        FileSystemRules.current().rename(written, whole);
         Path directory = whole.getParent();
         if (directory != null) {
-            try (FileChannel entries = FileChannel.open(directory, StandardOpenOption.READ)) {
-                entries.force(true);
-            }
+            FileSystemRules.current().syncDirectory(directory);
         }
     }
 }

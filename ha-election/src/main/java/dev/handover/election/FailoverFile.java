@@ -4,6 +4,7 @@ import dev.handover.evidence.Checkpoint;
 import dev.handover.evidence.EvidenceSigner;
 import dev.handover.evidence.RecordFile;
 import dev.handover.evidence.SignedCheckpoint;
+import dev.handover.io.FileSystemRules;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
@@ -55,7 +56,12 @@ final class FailoverFile implements AutoCloseable {
                             + "; give recordFailovers(...) one that this process may write",
                     e);
         }
-        file = new RecordFile(directory.resolve(fileName(path, candidate)), key);
+        String name = fileName(path, candidate);
+        if (FileSystemRules.current() == FileSystemRules.WINDOWS) {
+            name = name.replace("*", "%2A"); // the only character that URLEncoder leaves and Windows refuses
+        }
+        FileSystemRules.current().checkName(directory, name);
+        file = new RecordFile(directory.resolve(name), key);
         writer = new ThreadPoolExecutor(
                 1,
                 1,

@@ -2,6 +2,7 @@ package dev.handover.spring;
 
 import dev.handover.NodeId;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
+import dev.handover.io.FileSystemRules;
 import dev.handover.io.ProcessLock;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
@@ -10,7 +11,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -103,7 +103,8 @@ final class LocalZooKeeper implements AutoCloseable {
         EmbeddedZooKeeper server = null;
         try {
             int former = publishedPort(directory);
-            Files.deleteIfExists(directory.resolve(PORT_FILE)); // the port is not valid until the new server answers
+            // the port is not valid until the new server answers
+            FileSystemRules.current().deleteIfExists(directory.resolve(PORT_FILE));
             server = port == 0 && former != 0 ? startAtFormer(directory, former) : start(directory, port);
             server.awaitServing(timeout);
             String connectString = server.connectString();
@@ -139,7 +140,7 @@ final class LocalZooKeeper implements AutoCloseable {
 
     private static void publish(Path directory, String port) throws IOException {
         Path written = Files.writeString(directory.resolve(PORT_FILE + ".new"), port);
-        Files.move(written, directory.resolve(PORT_FILE), StandardCopyOption.REPLACE_EXISTING);
+        FileSystemRules.current().rename(written, directory.resolve(PORT_FILE));
     }
 
     /** Returns the published port; 0 if there is none. */

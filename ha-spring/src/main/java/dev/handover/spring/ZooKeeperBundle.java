@@ -1,10 +1,9 @@
 package dev.handover.spring;
 
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
-import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import dev.handover.election.zookeeper.ZooKeeperTls;
+import dev.handover.io.FileSystemRules;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -147,7 +146,7 @@ final class ZooKeeperBundle implements AutoCloseable {
         try (OutputStream out = Files.newOutputStream(written)) {
             store.store(out, password.toCharArray());
         }
-        Files.move(written, file, ATOMIC_MOVE, REPLACE_EXISTING); // readers never see a partial file
+        FileSystemRules.current().rename(written, file); // readers never see a partial file
     }
 
     @Override

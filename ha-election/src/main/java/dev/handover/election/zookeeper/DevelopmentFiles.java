@@ -1,11 +1,11 @@
 package dev.handover.election.zookeeper;
 
+import dev.handover.io.FileSystemRules;
 import dev.handover.io.ProcessLock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,11 +71,11 @@ record DevelopmentFiles(Path directory) {
     void announce(String address) throws IOException {
         String content = address + " " + ProcessHandle.current().pid() + "\n";
         Path written = Files.writeString(directory.resolve(ANNOUNCEMENT + ".new"), content);
-        Files.move(written, directory.resolve(ANNOUNCEMENT), StandardCopyOption.REPLACE_EXISTING);
+        FileSystemRules.current().rename(written, directory.resolve(ANNOUNCEMENT));
     }
 
     /** Asks the server to end. */
     void withdraw() throws IOException {
-        Files.deleteIfExists(directory.resolve(ANNOUNCEMENT));
+        FileSystemRules.current().deleteIfExists(directory.resolve(ANNOUNCEMENT));
     }
 }

@@ -44,8 +44,9 @@ final class DevelopmentProcess {
         URL classes = source == null ? null : source.getLocation();
         if (classes != null && classes.toString().startsWith(SPRING_BOOT_JAR)) {
             String path = classes.toString().substring(SPRING_BOOT_JAR.length());
-            String jar =
-                    URI.create("file:" + path.substring(0, path.indexOf("/!"))).getPath();
+            String jar = new File(URI.create("file:" + path.substring(0, path.indexOf("/!")))
+                            .getPath())
+                    .getPath();
             return List.of(
                     "-Dloader.main=" + MAIN, "-cp", jar, "org.springframework.boot.loader.launch.PropertiesLauncher");
         }

@@ -1,6 +1,7 @@
 package dev.handover.election.zookeeper;
 
 import dev.handover.election.zookeeper.BlankMember.Advice;
+import dev.handover.io.FileSystemRules;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -172,7 +173,7 @@ final class EnsemblePeer extends QuorumPeer {
         private void forgetEpoch(String name) throws IOException {
             Path file = getSnapDir().toPath().resolve(name);
             if (Files.exists(file) && Files.readString(file).strip().equals(String.valueOf(NO_DATA))) {
-                Files.delete(file);
+                FileSystemRules.current().delete(file);
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.handover.archive;
 
+import dev.handover.io.FileSystemRules;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -49,9 +50,14 @@ public final class ArchiveStores {
                     "the archive's store '" + location + "' names no directory; write file:/mnt/backup");
         }
         try {
-            return Path.of(path);
+            return Path.of(withoutSlashBeforeDrive(path, FileSystemRules.current()));
         } catch (InvalidPathException e) {
             throw new IllegalArgumentException("the archive's store '" + location + "': " + e.getMessage(), e);
         }
+    }
+
+    /** Turns the path of the URI {@code file:///C:/backup} into one that Windows accepts. */
+    static String withoutSlashBeforeDrive(String path, FileSystemRules rules) {
+        return rules == FileSystemRules.WINDOWS && path.matches("/[A-Za-z]:.*") ? path.substring(1) : path;
     }
 }

@@ -1,10 +1,10 @@
 package dev.handover.archive;
 
+import dev.handover.io.FileSystemRules;
 import dev.handover.io.IoErrors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -14,8 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -62,12 +60,21 @@ public final class FileArchiveStore implements ArchiveStore {
         return new FileArchiveStore(root, data);
     }
 
-    private Path path(String name) {
+    private Path path(String name) throws IOException {
         Path path = root.resolve(name).normalize();
         if (name.isEmpty() || !path.startsWith(root) || path.equals(root) || isInternal(name)) {
             throw new IllegalArgumentException("'" + name + "' is no name of an object in an archive");
         }
+        checkGroup(name);
         return path;
+    }
+
+    /** Checks the first part of a name, which is the group. The other parts are generated, and valid everywhere. */
+    private void checkGroup(String name) throws IOException {
+        int slash = name.indexOf('/');
+        if (slash > 0) {
+            FileSystemRules.current().checkName(root, name.substring(0, slash));
+        }
     }
 
     private static boolean isInternal(String name) {
@@ -101,10 +108,10 @@ public final class FileArchiveStore implements ArchiveStore {
             }
             createDirectories(parent(target));
             boolean stored = moveIfAbsent(temporary, target);
-            force(parent(target));
+            FileSystemRules.current().syncDirectory(parent(target));
             return stored;
         } finally {
-            Files.deleteIfExists(temporary);
+            FileSystemRules.current().deleteIfExists(temporary);
         }
     }
 
@@ -138,7 +145,7 @@ public final class FileArchiveStore implements ArchiveStore {
 
     private static void rename(Path temporary, Path target) throws IOException {
         try {
-            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+            FileSystemRules.current().rename(temporary, target);
         } catch (NoSuchFileException e) {
             throw e;
         } catch (FileSystemException e) { // for example, on a bucket that is mounted as a directory
@@ -165,13 +172,7 @@ public final class FileArchiveStore implements ArchiveStore {
                 throw e;
             }
         }
-        force(parent(folder));
-    }
-
-    private static void force(Path folder) throws IOException {
-        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        FileSystemRules.current().syncDirectory(parent(folder));
     }
 
     /** Lets the next object that is stored trigger the removal. */
@@ -191,7 +192,7 @@ public final class FileArchiveStore implements ArchiveStore {
             for (Path file : files) {
                 try {
                     if (Files.getLastModifiedTime(file).toInstant().isBefore(before)) {
-                        Files.deleteIfExists(file);
+                        FileSystemRules.current().deleteIfExists(file);
                     }
                 } catch (NoSuchFileException e) {
                     continue; // another node has finished or removed it
@@ -210,6 +211,7 @@ public final class FileArchiveStore implements ArchiveStore {
     @Override
     public Page list(String prefix, String after) throws IOException {
         directory.check(null);
+        checkGroup(prefix);
         List<Item> items = new ArrayList<>();
         int slash = prefix.lastIndexOf('/') + 1;
         boolean more = collect(prefix.substring(0, slash), prefix, after, items);
@@ -271,7 +273,7 @@ public final class FileArchiveStore implements ArchiveStore {
     public void delete(String name) throws IOException {
         Path path = path(name);
         directory.check(null);
-        Files.deleteIfExists(path);
+        FileSystemRules.current().deleteIfExists(path);
     }
 
     /** Returns the location, as {@link ArchiveStores#open} takes it. */

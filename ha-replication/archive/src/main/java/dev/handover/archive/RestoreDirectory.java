@@ -1,17 +1,16 @@
 package dev.handover.archive;
 
 import dev.handover.GroupId;
+import dev.handover.io.FileSystemRules;
 import dev.handover.io.ProcessLock;
 import dev.handover.replication.storage.OfflineLog;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -45,6 +44,7 @@ final class RestoreDirectory implements Closeable {
     static RestoreDirectory create(Path dataDirectory, GroupId group) throws IOException, RestoreRefusedException {
         Files.createDirectories(dataDirectory);
         Path data = dataDirectory.toRealPath();
+        FileSystemRules.current().checkName(data, group.value());
         Path target = data.resolve(group.value());
         checkAbsent(target);
         Path temporary = data.resolve("restoring-" + group);
@@ -102,10 +102,8 @@ final class RestoreDirectory implements Closeable {
     void complete() throws IOException, RestoreRefusedException {
         checkAbsent(target);
         delete(target);
-        Files.move(group, target, StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel directory = FileChannel.open(target.getParent(), StandardOpenOption.READ)) {
-            directory.force(true);
-        }
+        FileSystemRules.current().rename(group, target);
+        FileSystemRules.current().syncDirectory(Objects.requireNonNull(target.getParent(), "data directory"));
     }
 
     private static void delete(Path directory) throws IOException {
@@ -117,7 +115,7 @@ final class RestoreDirectory implements Closeable {
             all = found.sorted(Comparator.reverseOrder()).toList();
         }
         for (Path path : all) {
-            Files.delete(path);
+            FileSystemRules.current().delete(path);
         }
     }
 
@@ -126,10 +124,11 @@ final class RestoreDirectory implements Closeable {
     public void close() throws IOException {
         try {
             delete(group);
-            Files.deleteIfExists(temporary.resolve(LOCK));
-            Files.deleteIfExists(temporary);
+            FileSystemRules.current().deleteIfExists(temporary.resolve(LOCK));
         } finally {
             lock.close();
         }
+        // Windows may keep the name of a deleted file until the file is closed.
+        FileSystemRules.current().deleteIfExists(temporary);
     }
 }

@@ -1,5 +1,6 @@
 package dev.handover.testkit;
 
+import dev.handover.io.FileSystemRules;
 import dev.handover.replication.StateMachine;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -153,7 +154,7 @@ final class NewJvm {
         }
         try {
             for (String file : List.of("order", "answer", "output", "")) {
-                Files.deleteIfExists(directory.resolve(file));
+                FileSystemRules.current().deleteIfExists(directory.resolve(file));
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot delete " + directory, e);

@@ -1,5 +1,6 @@
 package dev.handover.replication.storage;
 
+import dev.handover.io.FileSystemRules;
 import dev.handover.io.IoErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -65,7 +66,7 @@ final class DataDirectory {
         Path file = real.resolve("_start-" + UUID.randomUUID() + ".tmp"); // no group can have this name
         try (FileChannel channel = FileChannel.open(
                 file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
-            try (FileLock lock = channel.tryLock()) {
+            try (FileLock lock = FileSystemRules.current().tryLock(channel, false)) {
                 if (lock == null) {
                     throw new IOException("the lock of a new file is taken");
                 }

@@ -1,6 +1,7 @@
 package dev.handover.replication.storage;
 
 import com.sun.nio.file.ExtendedOpenOption;
+import dev.handover.io.FileSystemRules;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
@@ -27,6 +28,9 @@ public final class DirectAccess {
 
     /** Opens a file for writing. Returns null if the file system or the Java runtime does not support this. */
     public static @Nullable FileChannel open(Path path, OpenOption... options) throws IOException {
+        if (FileSystemRules.current() == FileSystemRules.WINDOWS) {
+            return null; // for direct access, the JDK opens a second handle of the file and never closes it
+        }
         try {
             Path directory = path.toAbsolutePath().getParent();
             long blockSize = Files.getFileStore(directory).getBlockSize();

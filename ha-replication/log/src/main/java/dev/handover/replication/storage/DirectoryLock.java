@@ -1,5 +1,6 @@
 package dev.handover.replication.storage;
 
+import dev.handover.io.FileSystemRules;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -80,7 +81,7 @@ final class DirectoryLock implements Closeable {
             return;
         }
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ);
-                FileLock lock = channel.tryLock(0, Long.MAX_VALUE, true)) {
+                FileLock lock = FileSystemRules.current().tryLock(channel, true)) {
             if (lock == null) {
                 throw new IOException("data directory " + directory + " is in use by process "
                         + Files.readString(path, StandardCharsets.US_ASCII).strip()
@@ -97,7 +98,7 @@ final class DirectoryLock implements Closeable {
                         path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE));
         boolean locked = false;
         try {
-            FileLock lock = channel.tryLock();
+            FileLock lock = FileSystemRules.current().tryLock(channel, false);
             if (lock == null) {
                 String owner = Files.readString(path, StandardCharsets.US_ASCII).strip();
                 throw new IOException("data directory " + directory + " is in use by "

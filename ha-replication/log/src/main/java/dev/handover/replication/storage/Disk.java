@@ -1,5 +1,6 @@
 package dev.handover.replication.storage;
 
+import dev.handover.io.FileSystemRules;
 import dev.handover.io.IoErrors;
 import dev.handover.replication.protocol.RebuildAdvice;
 import java.io.Closeable;
@@ -11,7 +12,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 
@@ -35,13 +35,18 @@ interface Disk {
         return open(path);
     }
 
-    /** Opens a file for reading. An interrupt of a thread that reads does not close it. */
+    /** Opens a file for reading. It can be deleted while it is open. An interrupt of a reader does not close it. */
     default ReadableFile openToRead(Path path) throws IOException {
         return REAL.openToRead(path);
     }
 
     /** Replaces {@code target} in one step. Durable after {@link #forceDirectory}. */
     void rename(Path source, Path target) throws IOException;
+
+    /** Returns whether a directory can be renamed while files in it are open. */
+    default boolean renamesDirectoriesInUse() {
+        return FileSystemRules.current() == FileSystemRules.POSIX;
+    }
 
     /** Removes a file. Durable after {@link #forceDirectory}. */
     void delete(Path path) throws IOException;
@@ -168,6 +173,9 @@ interface Disk {
 
         @Override
         public ReadableFile openToRead(Path path) throws IOException {
+            if (FileSystemRules.current() == FileSystemRules.WINDOWS) {
+                return new DeletableFile(path);
+            }
             // deliberately not a channel: an interrupt of one thread that reads would close it for all threads
             RandomAccessFile file = PatientOpening.open(path, () -> new RandomAccessFile(path.toFile(), "r"));
             return new ReadableFile() {
@@ -196,7 +204,7 @@ interface Disk {
         @Override
         public void rename(Path source, Path target) throws IOException {
             try {
-                Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
+                FileSystemRules.current().rename(source, target);
             } catch (FileSystemException e) {
                 throw failed("renaming to " + target.getFileName(), source, e);
             }
@@ -204,14 +212,16 @@ interface Disk {
 
         @Override
         public void delete(Path path) throws IOException {
-            Files.delete(path);
+            FileSystemRules.current().delete(path);
         }
 
         @Override
         public void forceDirectory(Path directory) throws IOException {
-            try (FileChannel channel =
-                    PatientOpening.open(directory, () -> FileChannel.open(directory, StandardOpenOption.READ))) {
-                channel.force(true);
+            try {
+                PatientOpening.open(directory, () -> {
+                    FileSystemRules.current().syncDirectory(directory);
+                    return directory;
+                });
             } catch (IOException e) {
                 throw failed("forcing the directory", directory, e);
             }

@@ -2,6 +2,7 @@ package dev.handover.replication.storage;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.io.FileSystemRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,11 +11,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A log as it was found in its directory, locked and verified, before anything is written to it.
  *
+ * @param lock one of the resources
  * @param resources open resources, which must be closed with the log
  * @param damage what was wrong with the log that was found first, and where it was set aside; null if it was valid
  */
 record LoadedLog(
         LogDirectory home,
+        DirectoryLock lock,
         Resources resources,
         StorageOptions options,
         LogIdentity identity,
@@ -47,6 +50,10 @@ record LoadedLog(
             Start<T> start)
             throws IOException {
         Opening opening = new Opening(listener);
+        Path parent = directory.getParent();
+        if (parent != null && group.value().equals(String.valueOf(directory.getFileName()))) {
+            FileSystemRules.current().checkName(parent, group.value());
+        }
         Path real = LogDirectory.create(disk, directory);
         Resources resources = new Resources();
         try {
@@ -58,7 +65,8 @@ record LoadedLog(
             String damage;
             boolean copied;
             try {
-                return start.with(load(home, group, node, options, journals, directory, null, resources, opening));
+                return start.with(
+                        load(home, lock, group, node, options, journals, directory, null, resources, opening));
             } catch (DamagedLogException e) {
                 resources.closeAllBut(lock);
                 copied = LogPlace.isCopy(home.log());
@@ -71,7 +79,7 @@ record LoadedLog(
                 opening.damaged(damage);
             }
             home.createLog(group, node, options);
-            return start.with(load(home, group, node, options, journals, directory, damage, resources, opening));
+            return start.with(load(home, lock, group, node, options, journals, directory, damage, resources, opening));
         } catch (IOException | RuntimeException | Error e) {
             resources.closeAfter(e);
             throw e;
@@ -80,6 +88,7 @@ record LoadedLog(
 
     private static LoadedLog load(
             LogDirectory home,
+            DirectoryLock lock,
             GroupId group,
             NodeId node,
             StorageOptions options,
@@ -104,6 +113,6 @@ record LoadedLog(
         recovery.cutTail();
         choice.tell(recovery, opening);
         return new LoadedLog(
-                home, resources, options, identity, state, recovery, choice, new LogPresence(named), damage);
+                home, lock, resources, options, identity, state, recovery, choice, new LogPresence(named), damage);
     }
 }

@@ -1,5 +1,6 @@
 package dev.handover.replication.storage;
 
+import dev.handover.io.FileSystemRules;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -186,7 +187,7 @@ final class LogPlace {
     /** Removes the mark, so that a copy in this place counts as the log itself. */
     static void remove(Path log) {
         try {
-            Files.deleteIfExists(log.resolve(FILE));
+            FileSystemRules.current().deleteIfExists(log.resolve(FILE));
         } catch (IOException e) {
             LOG.debug("{} stays", log.resolve(FILE), e);
         }

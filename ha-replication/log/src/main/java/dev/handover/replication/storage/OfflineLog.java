@@ -71,12 +71,14 @@ public final class OfflineLog implements Closeable {
             throw new IOException(
                     directory + " holds no log; name the directory of one group on one node, which has 'log' in it");
         }
+        Resources opened = new Resources();
         try {
             identity = LogIdentity.read(Disk.REAL, log);
             state = StateFile.read(Disk.REAL, log);
             Opening opening = new Opening(warnings);
             HeldBack heldBack = new JournalReader().read(Disk.REAL, named, identity.logId(), state.journal());
             recovery = new Recovery(Disk.REAL, log, identity, state, heldBack, opening);
+            opened.add(recovery.files);
             if (despiteDamage) {
                 note(recovery.scanReadable());
             } else {
@@ -86,7 +88,11 @@ public final class OfflineLog implements Closeable {
             snapshots =
                     despiteDamage ? chosenIfAny(found, opening) : SnapshotChoice.of(found, recovery, state, opening);
         } catch (DamagedLogException e) {
+            opened.closeAfter(e);
             throw new IOException(explained(directory, e), e);
+        } catch (IOException | RuntimeException e) {
+            opened.closeAfter(e);
+            throw e;
         }
         reader = new LogReader(recovery.files, recovery.index, identity.salt());
     }

@@ -343,6 +343,9 @@ final class Recovery {
         }
         disk.forceDirectory(directory);
         files.isWritten();
+        for (Segment unused : spare()) {
+            files.close(unused); // it may be replaced, which Windows refuses while it is open
+        }
         if (cut + deleted > 0) {
             opening.tailCut((cut + deleted) + " bytes behind entry " + lastIndex + " were cut off: "
                     + current().at(end()) + ". They are the torn end of what was being written when the process or the"

@@ -106,7 +106,8 @@ final class SegmentFiles implements Closeable {
         heldBack.putOver(segment.start() + position, into, at, length);
     }
 
-    private void close(Segment segment) throws IOException {
+    /** Closes the file of a segment if it is open. The next read opens it again. */
+    synchronized void close(Segment segment) throws IOException {
         oldestFirst.remove(segment);
         Disk.ReadableFile file = open.remove(segment);
         if (file != null) {

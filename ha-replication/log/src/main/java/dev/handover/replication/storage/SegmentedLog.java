@@ -40,6 +40,7 @@ public final class SegmentedLog implements LogStore, JournalPart {
     private final Path directory;
     private final Path log;
     private final Resources resources;
+    private final DirectoryLock lock;
     private final Disk disk;
     private final LogIdentity identity;
     private final StateFile state;
@@ -66,6 +67,7 @@ public final class SegmentedLog implements LogStore, JournalPart {
         log = home.log();
         disk = home.disk();
         resources = loaded.resources();
+        lock = loaded.lock();
         identity = loaded.identity();
         state = loaded.state();
         presence = loaded.presence();
@@ -206,10 +208,17 @@ public final class SegmentedLog implements LogStore, JournalPart {
         if (closed || lastIndex > 0 || !snapshots.list().isEmpty()) {
             return false;
         }
+        boolean closesFiles = !disk.renamesDirectoriesInUse();
         try {
+            if (closesFiles) {
+                resources.closeAllBut(lock);
+            }
             home.discardLog();
             return true;
         } catch (IOException e) {
+            if (closesFiles) {
+                failure = e; // R15
+            }
             LOG.debug("{} stays, though it holds nothing", log, e);
             return false;
         }

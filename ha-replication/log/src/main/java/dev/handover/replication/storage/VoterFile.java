@@ -1,6 +1,7 @@
 package dev.handover.replication.storage;
 
 import dev.handover.NodeId;
+import dev.handover.io.FileSystemRules;
 import dev.handover.io.ProcessLock;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.register.RegisterCodec;
@@ -171,7 +172,7 @@ public final class VoterFile implements Closeable {
         write = 0;
         Path target = directory.resolve(name(nextNumber));
         Path made = directory.resolve(name(nextNumber) + ".tmp");
-        Files.deleteIfExists(made);
+        FileSystemRules.current().deleteIfExists(made);
         Disk.WritableFile written = disk.open(made);
         boolean complete = false;
         try {

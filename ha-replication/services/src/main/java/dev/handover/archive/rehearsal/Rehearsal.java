@@ -11,6 +11,7 @@ import dev.handover.archive.RestoreProgress;
 import dev.handover.archive.RestoreRefusedException;
 import dev.handover.continuity.Continuity;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.io.FileSystemRules;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.Consistency;
@@ -318,7 +319,7 @@ public final class Rehearsal {
             all = found.sorted(Comparator.reverseOrder()).toList();
         }
         for (Path path : all) {
-            Files.deleteIfExists(path);
+            FileSystemRules.current().deleteIfExists(path);
         }
     }
 }
