@@ -17,6 +17,8 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class IoErrorsTest {
@@ -24,6 +26,7 @@ class IoErrorsTest {
     Path directory;
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "expects the error messages of POSIX")
     void shouldSayWhyAFileOfTheRealSystemCannotBeUsed() throws IOException {
         Path missing = directory.resolve("missing");
         assertThat(IoErrors.reason(catchThrowable(() -> Files.readString(missing))))
@@ -67,6 +70,7 @@ class IoErrorsTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a limit of file descriptors")
     void shouldKnowThatThereIsNoDescriptorLeftAndNameTheRemedy() {
         IOException failure = new FileNotFoundException("/data/log (Too many open files)");
         assertThat(IoErrors.isOutOfFiles(failure)).isTrue();

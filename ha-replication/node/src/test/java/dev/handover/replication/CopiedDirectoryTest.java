@@ -29,6 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Data directories that are older than what their replica has acknowledged, though all that is in them verifies. */
@@ -144,6 +146,7 @@ class CopiedDirectoryTest {
 
     /** As {@code cp -r} makes it: each file is from another moment. */
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a copy is recognised by its inodes")
     void shouldBlameTheCopyAndNotTheDiskWhenItsFilesDoNotFitTogether() throws Exception {
         List<Running> both = cluster.startInSync("a", "b");
         submit(both.get(0), 0, 5);
@@ -218,6 +221,7 @@ class CopiedDirectoryTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a copy is recognised by its inodes")
     void shouldNameTheOthersThatAreInSyncAndFollowThemWithoutTheCopy() throws Exception {
         List<Running> both = cluster.startInSync("a", "b");
         submit(both.get(0), 0, 5);

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code start()} says of a data directory that cannot hold logs. */
@@ -65,6 +67,7 @@ class DataDirectoryTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "creating a symbolic link needs a privilege")
     void shouldNameALinkThatLeadsNowhere() throws Exception {
         Path link =
                 Files.createSymbolicLink(directory.resolve("link"), directory.resolve("volume-that-is-not-mounted"));

@@ -177,7 +177,7 @@ class DirectoryFaultsTest {
 
     @Test
     void shouldRebuildWhoseStateWasDeletedAndNotLetItLeadBefore() throws Exception {
-        shouldRebuild(log -> Files.delete(log.resolve("state")), "/log/state is missing");
+        shouldRebuild(log -> Files.delete(log.resolve("state")), Path.of("log", "state") + " is missing");
     }
 
     @Test

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Data directories that vanish: under a running node, and between two runs while the configuration store stays. */
@@ -78,11 +80,13 @@ class LostDirectoryTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "deletes or renames a directory with open files")
     void shouldStopWhenItsDirectoryIsDeleted() throws Exception {
         shouldStop(LostDirectoryTest::delete, "does not exist any more");
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "deletes or renames a directory with open files")
     void shouldStopWhenItsDirectoryIsRenamedAndServeAgainWhenThatIsPutBack() throws Exception {
         Path away = directory.resolve("away");
         shouldStop(data -> Files.move(data, away), "does not exist any more");
@@ -94,6 +98,7 @@ class LostDirectoryTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "deletes or renames a directory with open files")
     void shouldStopWhenItsDirectoryIsReplacedByACopy() throws Exception {
         shouldStop(
                 data -> {
@@ -109,11 +114,13 @@ class LostDirectoryTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "deletes or renames a directory with open files")
     void shouldStopWhenOnlyTheGroupsFilesAreDeleted() throws Exception {
         shouldStop(data -> Files.delete(data.resolve("g/lock")), "lock does not exist any more");
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "deletes or renames a directory with open files")
     void shouldLeaveTheGroupToTheOthersWhenTheLeadersDirectoryIsDeleted() throws Exception {
         List<Running> both = cluster.startInSync("a", "b");
         Running b = both.get(1);

@@ -69,10 +69,13 @@ class JournalsTest extends JournalFixture {
                 .hasMessageContaining("open in this process");
         intruder.close();
         assertThat(contents(data.resolve(Journals.DIRECTORY))).isEqualTo(before);
-        assertThat(journals.create().id()).isNotEqualTo(journal.id()); // its owner may make another one
+        try (Journal another = journals.create()) { // its owner may make another one
+            assertThat(another.id()).isNotEqualTo(journal.id());
+        }
         die();
-        try (Journals later = new Journals(disk, data, SMALL, SHORT)) {
-            assertThat(Path.of(later.create().toString())).exists();
+        try (Journals later = new Journals(disk, data, SMALL, SHORT);
+                Journal next = later.create()) {
+            assertThat(Path.of(next.toString())).exists();
         }
     }
 

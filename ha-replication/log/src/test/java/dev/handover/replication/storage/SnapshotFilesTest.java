@@ -25,6 +25,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
@@ -140,9 +142,9 @@ class SnapshotFilesTest {
                 take(log, 6, 10);
                 take(log, 7, 10);
                 log.snapshots().prune(2);
-                assertThat(files(root, ".snapshot")).hasSize(2);
                 assertThat(read(source)).isEqualTo(content(5, LARGE));
             }
+            assertThat(files(root, ".snapshot")).hasSize(2); // Windows may list a deleted file until it is closed
             assertThatThrownBy(() -> log.snapshots().open(first)).hasMessageContaining("there is no snapshot");
             assertThat(log.snapshots().list())
                     .extracting(info -> info.position().index())
@@ -151,6 +153,7 @@ class SnapshotFilesTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "expects that a deleted file loses its name while it is open")
     void shouldLeaveNothingOfASnapshotThatWasGivenUp() throws IOException {
         try (SegmentedLog log = open(root, disk)) {
             SnapshotPosition position = new SnapshotPosition(5, 3, 0);
@@ -178,6 +181,7 @@ class SnapshotFilesTest {
         try (SegmentedLog log = open(directory, disk)) {
             SnapshotSink sink = log.snapshots().receive(remote);
             sink.write(ByteBuffer.wrap(content, 0, 4 * SnapshotBlock.CAPACITY + 10)); // the process dies here
+            sink.close(); // only closes the file
         }
         try (RandomAccessFile partial =
                 new RandomAccessFile(files(directory, ".receiving").get(0).toFile(), "rw")) {
@@ -213,6 +217,7 @@ class SnapshotFilesTest {
             assertThatThrownBy(() -> more.write(ByteBuffer.allocate(LARGE + 1)))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("was announced with");
+            more.close();
         }
     }
 
