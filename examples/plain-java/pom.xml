@@ -68,7 +68,6 @@
         <configuration>
           <systemPropertyVariables>
             <maven.repository>${settings.localRepository}</maven.repository>
-            <maven.offline>is ${settings.offline}</maven.offline> <!-- a String, which a Boolean alone is not -->
           </systemPropertyVariables>
         </configuration>
       </plugin>
