@@ -16,7 +16,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** An authority and what it has signed, made with the JDK's keytool in a directory. For the system tier. */
+/** An authority and what it has signed, made with the JDK's keytool in a directory. */
 public final class Certificates {
     public static final String PASSWORD = "secret";
     private final Path directory;

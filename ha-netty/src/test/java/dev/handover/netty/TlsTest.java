@@ -41,7 +41,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who is let in with TLS, who is not, and what is said. */
 @Timeout(60)
-@Tag(Tier.SYSTEM)
 class TlsTest {
     @TempDir
     private static Path directory;
@@ -109,6 +108,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldFindAnotherProcessWithItsOwnId() throws Exception {
         try (Node b = node("b", "b");
                 Node twin = node("b", "b2");
@@ -121,6 +121,7 @@ class TlsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag(Tier.SYSTEM)
     void shouldShowNothingToWhoeverListens(boolean tls) throws Exception {
         byte[] secret = "nobody else is to read this".getBytes(StandardCharsets.US_ASCII);
         try (Node a = tls ? node("a", "a") : Node.start("a", true);
@@ -138,6 +139,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldConnectAgainWhenAPeerHasRestarted() throws Exception {
         try (Node a = node("a", "a")) {
             Node b = node("b", "b");
@@ -155,6 +157,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldRefuseACertificateThatNamesAnotherNode() throws Exception {
         try (Node a = node("a", "a");
                 Node liar = node("c", true, certificates.options("b").check(PeerCheck.HOST))) {
@@ -181,6 +184,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldRefuseAnExpiredCertificateOnEitherSideAndAtTheStart() throws Exception {
         assertThatThrownBy(() -> node("b", "old"))
                 .isInstanceOf(IOException.class)
@@ -228,6 +232,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldSayThatTheOtherSideHasNoTls() throws Exception {
         try (Node a = node("a", "a");
                 Node plain = Node.start("b", true)) {
@@ -244,6 +249,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldSayThatADialerSpeaksTlsWhereThereIsNone() throws Exception {
         try (Node plain = Node.start("b", true);
                 Socket socket =
@@ -256,6 +262,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldCheckTheHostInsteadIfToldSo() throws Exception {
         TlsOptions first = certificates.options("a").check(PeerCheck.HOST);
         TlsOptions second = certificates.options("b").check(PeerCheck.HOST);
@@ -269,6 +276,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldNameTheFileThatIsWrong() throws Exception {
         Path a = certificates.pem("a", true);
         Path key = directory.resolve("a.key");
@@ -287,6 +295,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldUseChangedFilesForNewConnectionsOnlyAndKeepTheOldOnesIfTheNewOnesAreWrong(@TempDir Path live)
             throws Exception {
         TlsOptions tls = TlsOptions.pem(
@@ -349,6 +358,7 @@ class TlsTest {
 
     /** It may be about to stop, and is to be found refusing soon. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldDialAgainAtOnceWhenTheOtherSideClosesDuringTheHandshake() throws Exception {
         int dials = 4;
         TlsOptions tls = certificates.options("a");
@@ -378,6 +388,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldSayThatALongMessageIsOnItsWay() throws Exception {
         try (Node a = node("a", "a");
                 Stranger s = new Stranger(certificates
