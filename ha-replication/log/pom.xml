@@ -15,7 +15,7 @@
 
   <properties>
     <handover.module>dev.handover.replication.log</handover.module>
-    <handover.test.jvms>1</handover.test.jvms>
+    <handover.test.jvms>2</handover.test.jvms>
   </properties>
 
   <dependencies>

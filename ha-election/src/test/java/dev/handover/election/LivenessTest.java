@@ -3,6 +3,8 @@ package dev.handover.election;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -54,6 +56,7 @@ class LivenessTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldNotTakeALostConnectionForALostProcess() throws Exception {
         try (ServerSocket port = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"));
                 LivenessWatch watch = new LivenessWatch("w", null, who -> gone.add(who.instance()))) {
@@ -69,6 +72,7 @@ class LivenessTest {
 
     /** As a proxy does that has lost the process behind it. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldDialLessAndLessOftenWhoeverAcceptsAndHangsUp() throws Exception {
         try (LivenessWatch watch = new LivenessWatch("w", null, who -> gone.add(who.instance()))) {
             try (ServerSocket port = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"))) {

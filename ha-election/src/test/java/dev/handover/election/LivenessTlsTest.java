@@ -2,6 +2,8 @@ package dev.handover.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import java.io.IOException;
 import java.io.InputStream;
@@ -152,6 +154,7 @@ class LivenessTlsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldTellNothingToWhoShowsNoCertificate() throws Exception {
         try (LivenessPort port = new LivenessPort(ANY, instance, "a", () -> known);
                 Socket silent = dial(port);

@@ -1,9 +1,12 @@
 package dev.handover.replication;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.netty.NettyTransport;
 import org.junit.jupiter.api.BeforeEach;
 
 /** The same over real connections, whose buffers are encoded while the memory of commands is let go of. */
+@Tag(Tier.SYSTEM)
 class PayloadReuseOverNettyTest extends PayloadReuseTest {
     @BeforeEach
     void overNetty() {

@@ -52,6 +52,7 @@ class SitesOverSlowLinkTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldAnswerReadsAlthoughTheRoundTripExceedsTheFailureTimeOut() throws Exception {
         try (SlowRelay toFirst = new SlowRelay(first, Duration.ofMillis(160));
                 SlowRelay toSecond = new SlowRelay(second, Duration.ofMillis(160));

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes on the real disk and network, under load. The leader's disk becomes 20 times slower. */
 @Timeout(180)
+@Tag(Tier.SYSTEM)
 class SlowLeaderOverNettyTest {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final int WRITERS = 4;

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.event.HaEvent.SwitchStep;
@@ -189,6 +191,7 @@ class ActuatorTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldStayAliveThoughNothingCanBeDecided() throws Exception {
         try (ConfigurableApplicationContext context = run("handover.min-in-sync=2")) {
             Await.until(

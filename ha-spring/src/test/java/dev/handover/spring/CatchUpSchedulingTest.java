@@ -2,6 +2,8 @@ package dev.handover.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.leadership.Leadership;
 import java.nio.file.Path;
@@ -54,6 +56,7 @@ class CatchUpSchedulingTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldRunWhereTheGroupIsLed() {
         try (Memory memory = new Memory(directory)) {
             with(memory.runner("a"), Jobs.class)

@@ -5,6 +5,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NotLeaderException;
@@ -153,6 +155,7 @@ class LifecycleTest {
 
     /** Spring would begin with the next phase, that of the web server, after the time-out of this one. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldServeForTheStopDelayThoughSpringAllowsLessForAPhase() {
         List<Long> drained = new CopyOnWriteArrayList<>();
         ApplicationContextInitializer<GenericApplicationContext> more =
@@ -324,6 +327,7 @@ class LifecycleTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldTakeNoTrafficWhileItLeadsAndCanCommitNothing() throws Exception {
         try (ConfigurableApplicationContext context = run("a", it -> {})) {
             ApplicationAvailability availability = context.getBean(ApplicationAvailability.class);

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.event.HaEvent;
@@ -189,6 +191,7 @@ class OneTraceTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldBeOneTraceFromTheRequestToTheApplyAtEveryNodeAndToTheTransferThatItAsksFor() throws Exception {
         Traced here = new Traced();
         Traced there = new Traced();

@@ -9,6 +9,8 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.Registration;
 import dev.handover.replication.Command;
@@ -128,6 +130,7 @@ class OutboxBeanTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldBeDeliveredByTheLeaderAndThenByTheNextOne() throws Exception {
         NAMES.forEach(name -> instances.start(name, beans(InConstructor.class, Mailer.class), THREE_VOTERS));
         for (String name : NAMES) {

@@ -4,6 +4,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.FreePort;
 import dev.handover.GroupId;
@@ -75,6 +77,7 @@ class SecondSiteTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldBeInSyncOnlyWhileTheOtherSiteAnswers() {
         secondSite().run(context -> {
             HaNode node = context.getBean(HaNode.class);

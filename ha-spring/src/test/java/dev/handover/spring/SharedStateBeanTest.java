@@ -264,6 +264,7 @@ class SharedStateBeanTest {
 
     @ParameterizedTest
     @ValueSource(classes = {Namesake.class, NamesakeJob.class})
+    @Tag(Tier.SYSTEM)
     void shouldNotTakeAGroupOfTheApplication(Class<?> namesake) {
         for (var order : List.of(beans(Prices.class, namesake), beans(namesake, Prices.class))) {
             assertThatThrownBy(() -> instances.start("a", order, ONE_VOTER))

@@ -5,6 +5,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.coordination.ConfigurationStore;
@@ -156,6 +158,7 @@ class VotersApplicationTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldMakeUpForRunsThatTheVotersRemember() throws Exception {
         String data = "--handover.data-directory=" + directory.resolve("one");
         Reports before = start("one", List.of(Reports.class), "--handover.voters=self", data)

@@ -17,7 +17,7 @@ class TestSourcesTest {
     @Test
     void shouldStartProcessesAndMakeNamespacesOnlyInTheHarness() throws IOException {
         assertThat(filesWith("new ProcessBuilder|getRuntime\\(\\)\\s*\\.exec\\(|\"netns\""))
-                .containsExactlyInAnyOrder("Program.java", "Network.java");
+                .containsExactlyInAnyOrder("Program.java", "Network.java", "NetworkTest.java");
     }
 
     @Test

@@ -3,6 +3,8 @@ package dev.handover.archive;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.HandoverException;
@@ -154,6 +156,7 @@ class ArchivedClusterTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldArchiveEveryAcknowledgedCommandOnceThoughUploadersAreKilled() throws Exception {
         for (String name : List.of("a", "b", "c")) {
             start(name);

@@ -7,6 +7,8 @@ import static dev.handover.archive.RestoreTestArchive.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
@@ -523,6 +525,7 @@ class RestoreTest {
 
     /** As a host that is switched off or suspended: a listener whose queue is full drops what comes. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldWarnOfALastLeaderThatDoesNotAnswer() throws Exception {
         RestoreTestArchive archive = archive();
         List<Socket> queue = new ArrayList<>();

@@ -2,6 +2,8 @@ package dev.handover.continuity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.continuity.Failover.Measured;
@@ -156,6 +158,7 @@ class DrillScheduleTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldTryAgainUntilTheGroupIsWholeAndThenTakeAnother() throws Exception {
         DrillSchedule a = started(A, "TUE 10:00-16:00 UTC");
         DrillSchedule b = started(B, "TUE 10:00-16:00 UTC");

@@ -4,6 +4,8 @@ import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
@@ -25,6 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /** A group that cannot serve before another node is started: callers and the log name the node. */
 @Timeout(60)
+@Tag(Tier.SYSTEM)
 class AwaitedNodeTest {
     private final TestCluster cluster = new TestCluster();
 

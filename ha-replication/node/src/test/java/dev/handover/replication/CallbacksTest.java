@@ -6,6 +6,8 @@ import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.Role;
@@ -188,6 +190,7 @@ class CallbacksTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldFailAWaitOnTheEventLoopThatGetsTheAnswer() throws Exception {
         ReplicatedLog log = log();
         ExecutorService thread = Executors.newSingleThreadExecutor(task -> new Thread(task, "event-loop"));

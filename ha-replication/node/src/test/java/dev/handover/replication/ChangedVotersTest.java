@@ -2,6 +2,8 @@ package dev.handover.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.coordination.VoterStatus;
@@ -98,6 +100,7 @@ class ChangedVotersTest extends VotersFixture {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldReplaceAVoterWithRestartsOneAfterTheOther() throws Exception {
         for (String name : new String[] {"a", "b", "c"}) {
             begin(name, voters("a", "b", "c"));

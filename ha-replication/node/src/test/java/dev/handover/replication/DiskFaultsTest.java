@@ -6,6 +6,8 @@ import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.OverloadedException;
@@ -250,6 +252,7 @@ class DiskFaultsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldGiveTheLeadershipToAFollowerThatHasRoomWhenTheLeadersDiskIsFull() throws Exception {
         List<Running> all = start(1 << 18, "a", "b", "c");
         Running a = all.get(0);
@@ -276,6 +279,7 @@ class DiskFaultsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldRefuseCommandsWhileTheLeadersDiskIsFullAndGoOnByItself() throws Exception {
         List<Running> both = start(1 << 18, "a", "b");
         Running a = both.get(0);

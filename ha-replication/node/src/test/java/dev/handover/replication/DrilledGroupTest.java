@@ -5,6 +5,8 @@ import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.DrillKind;
@@ -59,6 +61,7 @@ class DrilledGroupTest {
 
     /** With {@code -Ddrills.rounds=100} it takes about two minutes. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldHandOverUnderLoadWithoutAFailedRequest() throws Exception {
         int rounds = Integer.getInteger("drills.rounds", 3);
         cluster.startInSync("a", "b", "c");

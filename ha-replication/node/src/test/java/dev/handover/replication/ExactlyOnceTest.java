@@ -6,6 +6,8 @@ import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.HandoverException;
 import dev.handover.NodeId;
 import dev.handover.replication.TestCluster.Running;
@@ -38,6 +40,7 @@ class ExactlyOnceTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldApplyOnceWhatClientsOfSurvivorsSubmitWhileLeadersDie() throws Exception {
         cluster.startInSync("a", "b", "c");
         Set<String> acknowledged = ConcurrentHashMap.newKeySet();
@@ -141,6 +144,7 @@ class ExactlyOnceTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldOpenAnotherSessionWhenTheOwnHasExpiredInLogTime() throws Exception {
         List<Long> timestamps = Collections.synchronizedList(new ArrayList<>());
         cluster.machines = () -> new TestCluster.Journal() {

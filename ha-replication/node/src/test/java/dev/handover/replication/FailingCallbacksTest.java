@@ -4,6 +4,8 @@ import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -205,6 +207,7 @@ class FailingCallbacksTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldLogACallbackThatTakesLongOnceWithItsStack() throws Exception {
         Running node = node();
         ListAppender<ILoggingEvent> lines = new ListAppender<>();

@@ -3,6 +3,8 @@ package dev.handover.replication;
 import static dev.handover.replication.TestCluster.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Registration;
@@ -74,6 +76,7 @@ class GroupLeadershipTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 1000})
+    @Tag(Tier.SYSTEM)
     void shouldNotBeValidOnALeaderThatNobodyConfirmsThoughItHasHeardOfNoOther(long leaseMillis) throws Exception {
         List<Running> nodes = start(leaseMillis);
         Leadership.Leading first = leading(nodes.get(0));
@@ -121,6 +124,7 @@ class GroupLeadershipTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldInterruptTheTaskOfACutOffLeaderBeforeTheNextOneBegins() throws Exception {
         List<Running> nodes = start(0);
         nodes.forEach(this::work);
@@ -132,6 +136,7 @@ class GroupLeadershipTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldConfirmWithoutBlockingAlsoInACallback() throws Exception {
         List<Running> nodes = start(0);
         Running a = nodes.get(0);

@@ -5,6 +5,8 @@ import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.HandoverException;
@@ -192,6 +194,7 @@ class HeldUpTest {
 
     /** The follower's own applier is not needed for an answer of the leader. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldAnswerOnAFollowerWhoseCallbackBlocks() throws Exception {
         List<Running> nodes = cluster.startInSync("a", "b");
         ReplicatedLog log = nodes.get(1).log();
@@ -208,6 +211,7 @@ class HeldUpTest {
 
     /** The first piece of a snapshot blocks the thread that would complete the future. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldAnswerWhoWaitsForASnapshotThatBlocksAtAClose() throws Exception {
         cluster.machines = () -> new Journal() {
             @Override
@@ -259,6 +263,7 @@ class HeldUpTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldCloseWhileACallbackBlocks() throws Exception {
         ReplicatedLog log = logThatBlocks();
         CompletableFuture<byte[]> blocked = log.submit(bytes("block"));

@@ -7,6 +7,8 @@ import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.ReplicaFaultedException;
 import dev.handover.Role;
@@ -115,6 +117,7 @@ class LostDirectoryTest {
 
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "deletes or renames a directory with open files")
+    @Tag(Tier.SYSTEM)
     void shouldStopWhenOnlyTheGroupsFilesAreDeleted() throws Exception {
         shouldStop(data -> Files.delete(data.resolve("g/lock")), "lock does not exist any more");
     }

@@ -45,6 +45,7 @@ import org.slf4j.LoggerFactory;
 
 /** Many logs of a node on real files, whose ends are forced together in a journal: nothing acknowledged is lost, whatever happens. */
 @Timeout(90)
+@Tag(Tier.SYSTEM)
 class ManyLogsOnDiskTest {
     private static final int GROUPS = 12;
     private static final String EIO = "Input/output error";
@@ -601,7 +602,6 @@ class ManyLogsOnDiskTest {
 
     @Test
     @Tag(Repetitions.TAG)
-    @Tag(Tier.SYSTEM)
     void shouldHaveAllThatWasAcknowledgedWhenTheProcessWasKilled() throws Exception {
         for (int round = 0; round < Repetitions.of(1, 3); round++) {
             cluster.onDisk = directory.resolve("round" + round);

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What operators do with a cluster works without another service, too. */
 @Timeout(180)
+@Tag(Tier.SYSTEM)
 class OperatedVotersTest {
     private static final GroupId GROUP = GroupId.of("orders");
     private static final Consumer<HaNode.Builder> DRILLED =
@@ -160,7 +161,6 @@ class OperatedVotersTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldRecordAnOutageOfTheVotersWithItsCause() throws Exception {
         nodes = new VotingNodes(directory);
         nodes.startVoters(builder -> {});
@@ -216,7 +216,6 @@ class OperatedVotersTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldNameTheNodeWhoseClockIsWrong() throws Exception {
         nodes = new VotingNodes(directory);
         nodes.startVoters(builder -> {});

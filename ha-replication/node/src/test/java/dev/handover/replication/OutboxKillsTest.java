@@ -4,6 +4,7 @@ import static dev.handover.replication.MailMachine.bytes;
 import static dev.handover.replication.MailMachine.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.HandoverException;
 import dev.handover.Repetitions;
@@ -65,6 +66,7 @@ class OutboxKillsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldDeliverEveryMessageInItsOrderWhileLeadersAreKilled() throws Exception {
         try (InMemoryCluster<MailMachine> cluster = InMemoryCluster.start(
                 3, this::machine, builder -> builder.snapshotBytes(64 << 10).snapshotMarginBytes(0))) {

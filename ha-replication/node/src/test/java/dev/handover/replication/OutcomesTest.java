@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.HandoverException;
 import dev.handover.NodeId;
@@ -64,6 +66,7 @@ class OutcomesTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldNameTheLeaderThatDoesNotAnswerAndSayWhenToTryAgain() throws Exception {
         Duration failureTimeout = Duration.ofSeconds(9);
         cluster.settings =
@@ -80,6 +83,7 @@ class OutcomesTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldSayOutcomeUnknownWhenTheAnswerDoesNotCome() throws Exception {
         cluster.settings = builder -> builder.commandTimeout(Duration.ofMillis(300));
         List<Running> nodes = cluster.startInSync("a", "b");

@@ -2,6 +2,8 @@ package dev.handover.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.OutcomeUnknownException;
@@ -167,6 +169,7 @@ class PayloadReuseTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldShowNobodyAnotherCommand(@TempDir Path directory) throws Exception {
         cluster.onDisk = directory;
         cluster.machines = Verifying::new;

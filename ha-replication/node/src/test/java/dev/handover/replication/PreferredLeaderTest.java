@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** R23 on whole nodes: priorities and zones decide who leads, and health who wins when a pair is split. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class PreferredLeaderTest {
     private static final NodeId A = NodeId.of("a");
     private static final NodeId B = NodeId.of("b");

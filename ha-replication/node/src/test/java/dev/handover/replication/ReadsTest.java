@@ -6,6 +6,8 @@ import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.StaleReadException;
@@ -196,6 +198,7 @@ class ReadsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldGiveLinearizableHistoriesOfReadsOnAllNodesOverTransfers() throws Exception {
         checkHistory();
     }
@@ -203,6 +206,7 @@ class ReadsTest {
     // ---- leases
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldGiveLinearizableHistoriesWithLeases() throws Exception {
         cluster.settings = builder -> builder.readLeases(Duration.ofMillis(500));
         checkHistory();
@@ -288,6 +292,7 @@ class ReadsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldMissNothingThatWasAnsweredBeforeTheBound() throws Exception {
         List<Running> nodes = cluster.startInSync("a", "b", "c");
         Running follower = nodes.get(1);

@@ -212,6 +212,7 @@ class ReadyReplicaTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldLeadOnWhenACommandIsSlowOnEveryReplica() throws Exception {
         cluster.machines = Slow::new;
         cluster.settings =

@@ -6,6 +6,8 @@ import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.CommandRejectedException;
 import dev.handover.event.HaEvent;
@@ -178,6 +180,7 @@ class ReplicasDifferTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldGiveNoFalseAlarmWhileReplicasRestartFromSnapshotsAndLeadersChange() throws Exception {
         cluster.onDisk = directory;
         cluster.settings = builder -> builder.storage(

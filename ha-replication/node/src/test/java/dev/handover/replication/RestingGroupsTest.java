@@ -2,6 +2,8 @@ package dev.handover.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Many groups on the same nodes that have nothing to do (R21). */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class RestingGroupsTest {
     private static final int GROUPS = 40;
 

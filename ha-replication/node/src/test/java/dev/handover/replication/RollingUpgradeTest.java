@@ -5,6 +5,8 @@ import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.event.HaEvent;
@@ -42,6 +44,7 @@ class RollingUpgradeTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldRaiseTheLevelAfterTheLastNodeWithoutAFailedWriteAndRefuseTheOldReleaseThen() throws Exception {
         cluster.onDisk = directory;
         release(FeatureLevels.FIRST);

@@ -4,6 +4,7 @@ import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
@@ -35,6 +36,7 @@ class SiteSwitchTest {
 
     @Test
     @Tag(Repetitions.TAG)
+    @Tag(Tier.SYSTEM)
     void shouldSwitchUnderLoadWithoutLossAndWithoutUnknownOutcomes() throws Exception {
         try (TwoSites sites = new TwoSites(directory, 3)) {
             sites.startBoth();
@@ -90,6 +92,7 @@ class SiteSwitchTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldWaitForTheOtherSiteBeforeAGroupBegins() throws Exception {
         try (TwoSites sites = new TwoSites(directory, 1)) {
             sites.start(sites.home);
@@ -121,6 +124,7 @@ class SiteSwitchTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldCopyASnapshotToANewNodeAndKeepTheLogForOneThatIsAway() throws Exception {
         try (TwoSites sites = new TwoSites(directory, 1)) {
             sites.settings = builder -> builder.snapshotMarginEntries(0)

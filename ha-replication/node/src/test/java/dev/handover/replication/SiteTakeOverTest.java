@@ -3,6 +3,8 @@ package dev.handover.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The first site is lost, and comes back. */
 @Timeout(180)
+@Tag(Tier.SYSTEM)
 class SiteTakeOverTest {
     @TempDir
     Path directory;

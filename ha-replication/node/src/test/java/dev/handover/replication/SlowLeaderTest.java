@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A leader that works, but is much slower than its followers. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class SlowLeaderTest {
     private static final NodeId A = NodeId.of("a");
     private static final NodeId B = NodeId.of("b");
@@ -133,7 +134,6 @@ class SlowLeaderTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldGiveAPreferredLeaderNothingBackUntilItHasBeenWellForAWhile() throws Exception {
         Duration timeout = Duration.ofMillis(400); // a preferred node gets the leadership after ten of them
         Running a = start("a", builder -> builder.failureTimeout(timeout).priority(5));

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** R7 and R8 on whole nodes: one replica of three is slow or stands still, because of its disk, its network or its processor, while clients write. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class SlowReplicaTest {
     private static final NodeId A = NodeId.of("a");
     private static final NodeId B = NodeId.of("b");
@@ -244,7 +245,6 @@ class SlowReplicaTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldLetWhoIsRemovedAgainAndAgainWaitLongerEachTime() throws Exception {
         List<Running> nodes = three();
         Running a = nodes.get(0);

@@ -7,6 +7,8 @@ import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
@@ -144,6 +146,7 @@ class SnapshotClusterTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldKeepTheMarginForWhoIsBehindByBytes(@TempDir Path directory) throws Exception {
         for (long margin : new long[] {0, 1 << 20}) {
             try (TestCluster cluster = cluster(CopyingJournal::new)) {

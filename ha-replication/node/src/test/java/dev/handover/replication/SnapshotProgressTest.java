@@ -3,6 +3,8 @@ package dev.handover.replication;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -53,6 +55,7 @@ class SnapshotProgressTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldSayOnInfoHowFarItIs() throws Exception {
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         Logger logger = (Logger) LoggerFactory.getLogger(Restoring.class);

@@ -3,6 +3,8 @@ package dev.handover.replication;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
@@ -71,6 +73,7 @@ class SplitGroupTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldGoOnWithTheGreaterPartOfFiveThoughTheLeaderIsInTheOther() throws Exception {
         cluster.settings = builder -> builder.minInSync(3);
         List<Running> nodes = startInSync("a", "b", "c", "d", "e");

@@ -7,6 +7,8 @@ import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
@@ -75,6 +77,7 @@ class StoppingTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldNotTakeOverAgainWhileItsCallersAreOwedAnswers() throws Exception {
         List<Running> nodes = cluster.startInSync("a", "b");
         Running a = nodes.get(0);

@@ -3,6 +3,8 @@ package dev.handover.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -37,6 +39,7 @@ class VotersTest extends VotersFixture {
 
     /** Its group has a directory by then, but nothing that could be lost. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldStartAfterAFirstTryWithoutTheOtherVoters() throws Exception {
         String voters = "a=memory:97,b=memory:98,c=memory:99";
         ReplicatedLog alone = begin("a", voters);

@@ -3,6 +3,8 @@ package dev.handover.replication;
 import static dev.handover.replication.TestCluster.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.continuity.ClockCheck;
@@ -40,6 +42,7 @@ class ClocksTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldNameTheNodeWhoseClockIsWrongUntilItIsRight() throws Exception {
         HaNode a = start("a");
         cluster.settings = builder -> builder.wallClock(() -> System.currentTimeMillis() + aheadMillis.get());

@@ -6,6 +6,8 @@ import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Redundancy;
@@ -91,6 +93,7 @@ class ContinuityTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldProveThatCallersAreServedWhileTheStoreIsAway() throws Exception {
         List<Running> nodes = cluster.startInSync("a", "b");
         HaNode b = nodes.get(1).node();
@@ -148,6 +151,7 @@ class ContinuityTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldNameBothCausesOfALeaderThatIsKilledWhileTheStoreIsAway() throws Exception {
         List<Running> nodes = cluster.startInSync("a", "b", "c");
         HaNode c = nodes.get(2).node();
@@ -196,6 +200,7 @@ class ContinuityTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldTakeAnOpenBreakerForAnIncidentUntilItIsClosed() throws Exception {
         HaNode a = cluster.startInSync("a").get(0).node();
         AtomicBoolean works = new AtomicBoolean();

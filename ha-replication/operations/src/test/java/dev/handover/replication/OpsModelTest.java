@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Registration;
@@ -79,6 +81,7 @@ class OpsModelTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldSayNoAsLeaderWhileNobodyConfirmsIt() throws Exception {
         cluster.settings = builder -> builder.failureTimeout(Duration.ofSeconds(20)); // nobody is given up
         List<Running> nodes = cluster.startInSync("a", "b");

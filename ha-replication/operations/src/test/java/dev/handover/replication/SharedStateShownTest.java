@@ -68,6 +68,7 @@ class SharedStateShownTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldShowSizesAndOwnersOfLocks() throws Exception {
         SharedState here = SharedState.join(a);
         SharedState there = SharedState.join(nodes.node("b"));
@@ -142,6 +143,7 @@ class SharedStateShownTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldGiveAnyNamesABoundedNumberOfValidSeries() {
         assertThat(scrapeWithUnusualNames().lines().filter(line -> line.startsWith("handover_shared_map_entries{")))
                 .hasSize(50)

@@ -3,6 +3,8 @@ package dev.handover.replication;
 import static dev.handover.replication.TestCluster.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.metrics.PrometheusMetrics;
 import dev.handover.ops.OpsItem;
@@ -28,6 +30,7 @@ class SlownessShownTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldShowTheScoreWithItsReason() throws Exception {
         try (TestCluster cluster = new TestCluster()) {
             cluster.settings =

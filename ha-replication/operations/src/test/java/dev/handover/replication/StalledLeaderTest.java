@@ -5,6 +5,8 @@ import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.Role;
 import dev.handover.event.HaEvent;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A leader that waits for a dead follower which it cannot remove: it says so everywhere, and what has to come back. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class StalledLeaderTest {
     private final TestCluster cluster = new TestCluster();
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();

@@ -71,6 +71,7 @@ class StoreWatchTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldReportAStoreThatIsAwayWhileNothingElseFails() throws Exception {
         Running a = cluster.startInSync("a", "b").get(0);
         List<GroupId> others = new ArrayList<>();
@@ -105,6 +106,7 @@ class StoreWatchTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldReportAStoreThatRefusesTheNode() throws Exception {
         Running a = cluster.startInSync("a").get(0);
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
@@ -151,6 +153,7 @@ class StoreWatchTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldAskOneQuestionForAllGroups() throws Exception {
         Running a = cluster.startInSync("a").get(0);
         for (int i = 0; i < 30; i++) {
@@ -168,6 +171,7 @@ class StoreWatchTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldNotBelieveAStoreThatWasRestoredFromAnOlderState() throws Exception {
         Running a = cluster.startInSync("a").get(0);
         Optional<VersionedConfiguration> old = cluster.store.backup(GROUP);

@@ -2,6 +2,8 @@ package dev.handover.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.metrics.HandoverMetrics;
@@ -35,6 +37,7 @@ class VotersShownTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldShowWhichVotersAreMissingAndWhatThatMeans(@TempDir Path directory) throws Exception {
         try (VotingNodes nodes = new VotingNodes(directory)) {
             List<HaNode> started = nodes.startVoters(builder -> {});

@@ -4,6 +4,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -141,6 +143,7 @@ class HangingStoreTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldLetTheNodeWorkAndCloseWithoutTheVolume() throws Exception {
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();

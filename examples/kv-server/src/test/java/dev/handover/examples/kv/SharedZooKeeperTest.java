@@ -53,6 +53,7 @@ class SharedZooKeeperTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldTellAnApplicationThatTheGroupBelongsToAnotherOne() throws Exception {
         try (HaNode shop = node("a", "shop", connect("handover"));
                 HaNode bank = node("b", "bank", connect("handover"));

@@ -2,6 +2,8 @@ package dev.handover.takeover.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.BalanceStep;
@@ -25,6 +27,7 @@ class PartitionMetricsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldTellByEventsAndMetersHowTheyAreSpread() throws Exception {
         One a = instances.start("a");
         List<HaEvent.PartitionBalance> told = new CopyOnWriteArrayList<>();

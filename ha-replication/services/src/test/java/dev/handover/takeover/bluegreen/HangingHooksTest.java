@@ -6,6 +6,8 @@ import static dev.handover.event.HaEvent.SwitchStep.DRAIN;
 import static dev.handover.event.HaEvent.SwitchStep.GATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.takeover.bluegreen.TestService.One;
 import java.time.Duration;
@@ -78,6 +80,7 @@ class HangingHooksTest {
 
     /** One that cannot be stopped blocks this instance's later switches, and nothing else. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldSayThatAHookHasNotReturnedYetWhenItIgnoresThatItIsInterrupted() throws Exception {
         One[] both = both();
         both[1].whenAsked = () -> {

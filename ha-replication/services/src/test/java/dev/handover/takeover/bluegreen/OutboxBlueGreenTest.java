@@ -4,6 +4,8 @@ import static dev.handover.replication.VotingNodes.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.event.HaEvent.SwitchStep;
@@ -32,6 +34,7 @@ class OutboxBlueGreenTest {
     private static final GroupId GROUP = GroupId.of("orders");
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldDeliverThroughTheLiveColourOnly(@TempDir Path directory) throws Exception {
         Recipient recipient = new Recipient();
         List<String> colours = new CopyOnWriteArrayList<>(); // of each call

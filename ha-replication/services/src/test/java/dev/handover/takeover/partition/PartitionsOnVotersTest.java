@@ -4,6 +4,8 @@ import static dev.handover.replication.VotingNodes.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.replication.HaNode;
@@ -56,6 +58,7 @@ class PartitionsOnVotersTest {
 
     /** The first instance of a new cluster is started before the other voters run. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldWaitForTheOtherVoters(@TempDir Path directory) throws Exception {
         try (VotingNodes nodes = new VotingNodes(directory)) {
             HaNode first = nodes.start("a", builder -> {});

@@ -5,6 +5,7 @@ import static dev.handover.takeover.partition.TestInstances.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Repetitions;
@@ -78,6 +79,7 @@ class PartitionsTest {
 
     @Test
     @Tag(Repetitions.TAG)
+    @Tag(Tier.SYSTEM)
     void shouldTakeOverAtOnceLoseNoAcknowledgedWriteAndSpreadOnlyAfterTheDelay() throws Exception {
         AtomicLong time = new AtomicLong();
         instances.settings = builder -> builder.delay(Duration.ofHours(1)).nanoTime(time::get);
@@ -243,6 +245,7 @@ class PartitionsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldGiveAllAwayWithoutStoppingAndTakeNoneUntilItIsResumed() throws Exception {
         instances.settings = builder -> builder.movesAtMost(2);
         One a = instances.start("a");
