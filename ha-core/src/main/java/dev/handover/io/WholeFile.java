@@ -1,5 +1,6 @@
 package dev.handover.io;
 
+import dev.handover.io.internal.FileSystemRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,9 +1,9 @@
 package dev.handover.replication;
 
-import org.junit.jupiter.api.Tag;
 import dev.handover.Tier;
 import dev.handover.netty.NettyTransport;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 
 /** The same over real connections, whose buffers are encoded while the memory of commands is let go of. */
 @Tag(Tier.SYSTEM)

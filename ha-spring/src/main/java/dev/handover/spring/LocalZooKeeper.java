@@ -2,8 +2,8 @@ package dev.handover.spring;
 
 import dev.handover.NodeId;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
-import dev.handover.io.FileSystemRules;
 import dev.handover.io.ProcessLock;
+import dev.handover.io.internal.FileSystemRules;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.net.BindException;

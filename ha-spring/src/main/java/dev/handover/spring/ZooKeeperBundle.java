@@ -3,7 +3,7 @@ package dev.handover.spring;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import dev.handover.election.zookeeper.ZooKeeperTls;
-import dev.handover.io.FileSystemRules;
+import dev.handover.io.internal.FileSystemRules;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,7 +1,7 @@
 package dev.handover.election.zookeeper;
 
-import dev.handover.io.FileSystemRules;
 import dev.handover.io.ProcessLock;
+import dev.handover.io.internal.FileSystemRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -1,7 +1,7 @@
 package dev.handover.election.zookeeper;
 
 import dev.handover.election.zookeeper.BlankMember.Advice;
-import dev.handover.io.FileSystemRules;
+import dev.handover.io.internal.FileSystemRules;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;

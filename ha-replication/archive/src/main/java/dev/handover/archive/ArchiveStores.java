@@ -1,6 +1,6 @@
 package dev.handover.archive;
 
-import dev.handover.io.FileSystemRules;
+import dev.handover.io.internal.FileSystemRules;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.handover.archive;
 
-import dev.handover.io.FileSystemRules;
 import dev.handover.io.IoErrors;
+import dev.handover.io.internal.FileSystemRules;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,8 +1,8 @@
 package dev.handover.archive;
 
 import dev.handover.GroupId;
-import dev.handover.io.FileSystemRules;
 import dev.handover.io.ProcessLock;
+import dev.handover.io.internal.FileSystemRules;
 import dev.handover.replication.storage.OfflineLog;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.handover.archive;
 
 import static dev.handover.archive.ArchiveStores.withoutSlashBeforeDrive;
-import static dev.handover.io.FileSystemRules.POSIX;
-import static dev.handover.io.FileSystemRules.WINDOWS;
+import static dev.handover.io.internal.FileSystemRules.POSIX;
+import static dev.handover.io.internal.FileSystemRules.WINDOWS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;

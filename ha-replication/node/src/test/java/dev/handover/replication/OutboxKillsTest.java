@@ -4,10 +4,10 @@ import static dev.handover.replication.MailMachine.bytes;
 import static dev.handover.replication.MailMachine.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.HandoverException;
 import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.testkit.InMemoryCluster;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,11 +4,11 @@ import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
 import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.replication.SiteStatus.State;
 import dev.handover.replication.storage.StorageOptions;
 import java.nio.file.Path;

@@ -3,15 +3,15 @@ package dev.handover.replication;
 import static dev.handover.replication.TestCluster.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
-import dev.handover.Tier;
 import dev.handover.Await;
+import dev.handover.Tier;
 import dev.handover.metrics.PrometheusMetrics;
 import dev.handover.ops.OpsItem;
 import dev.handover.ops.OpsLevel;
 import dev.handover.ops.OpsModel;
 import dev.handover.replication.TestCluster.Running;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 

@@ -2,10 +2,9 @@ package dev.handover.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
-import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.GroupId;
+import dev.handover.Tier;
 import dev.handover.metrics.HandoverMetrics;
 import dev.handover.ops.OpsItem;
 import dev.handover.ops.OpsLevel;
@@ -14,6 +13,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,6 +1,6 @@
 package dev.handover.testkit;
 
-import dev.handover.io.FileSystemRules;
+import dev.handover.io.internal.FileSystemRules;
 import dev.handover.replication.StateMachine;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

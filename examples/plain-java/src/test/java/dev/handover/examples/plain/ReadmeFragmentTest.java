@@ -58,7 +58,8 @@ class ReadmeFragmentTest {
                 .isZero();
 
         List<HaNode> nodes = new ArrayList<>();
-        try (URLClassLoader classes = new URLClassLoader(new URL[] {directory.toUri().toURL()})) {
+        try (URLClassLoader classes =
+                new URLClassLoader(new URL[] {directory.toUri().toURL()})) {
             List<FutureTask<?>> starts = new ArrayList<>();
             for (int i = 0; i < names.size(); i++) {
                 Callable<?> fragment = (Callable<?>) classes.loadClass("Fragment")

@@ -1,7 +1,7 @@
 package dev.handover.replication.storage;
 
-import dev.handover.io.FileSystemRules;
 import dev.handover.io.IoErrors;
+import dev.handover.io.internal.FileSystemRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

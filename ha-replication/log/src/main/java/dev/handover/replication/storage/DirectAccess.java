@@ -1,8 +1,8 @@
 package dev.handover.replication.storage;
 
 import com.sun.nio.file.ExtendedOpenOption;
-import dev.handover.io.FileSystemRules;
 import dev.handover.io.IoErrors;
+import dev.handover.io.internal.FileSystemRules;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.nio.ByteBuffer;

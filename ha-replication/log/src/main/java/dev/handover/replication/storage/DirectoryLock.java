@@ -1,6 +1,6 @@
 package dev.handover.replication.storage;
 
-import dev.handover.io.FileSystemRules;
+import dev.handover.io.internal.FileSystemRules;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package dev.handover.replication.storage;
 
-import dev.handover.io.FileSystemRules;
 import dev.handover.io.IoErrors;
+import dev.handover.io.internal.FileSystemRules;
 import dev.handover.replication.protocol.RebuildAdvice;
 import java.io.Closeable;
 import java.io.EOFException;

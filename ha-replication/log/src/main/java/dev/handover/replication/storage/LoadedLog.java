@@ -2,7 +2,7 @@ package dev.handover.replication.storage;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.io.FileSystemRules;
+import dev.handover.io.internal.FileSystemRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

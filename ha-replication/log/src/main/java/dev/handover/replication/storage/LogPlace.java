@@ -1,6 +1,6 @@
 package dev.handover.replication.storage;
 
-import dev.handover.io.FileSystemRules;
+import dev.handover.io.internal.FileSystemRules;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

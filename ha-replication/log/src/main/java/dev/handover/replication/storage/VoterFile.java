@@ -1,8 +1,8 @@
 package dev.handover.replication.storage;
 
 import dev.handover.NodeId;
-import dev.handover.io.FileSystemRules;
 import dev.handover.io.ProcessLock;
+import dev.handover.io.internal.FileSystemRules;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.register.RegisterCodec;
 import dev.handover.replication.register.VoterRecord;

@@ -6,7 +6,6 @@ import static dev.handover.event.HaEvent.SwitchStep.DRAIN;
 import static dev.handover.event.HaEvent.SwitchStep.GATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import dev.handover.Tier;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.takeover.bluegreen.TestService.One;
@@ -15,6 +14,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 

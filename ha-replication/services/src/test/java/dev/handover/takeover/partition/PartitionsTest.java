@@ -5,11 +5,11 @@ import static dev.handover.takeover.partition.TestInstances.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Repetitions;
 import dev.handover.ReplicaClosedException;
+import dev.handover.Tier;
 import dev.handover.TransferRefusedException;
 import dev.handover.takeover.partition.TestInstances.One;
 import java.time.Duration;

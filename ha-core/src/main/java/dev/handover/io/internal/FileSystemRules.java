@@ -1,4 +1,4 @@
-package dev.handover.io;
+package dev.handover.io.internal;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -138,8 +138,8 @@ public enum FileSystemRules {
             pause.run();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            InterruptedIOException interrupted =
-                    new InterruptedIOException("interrupted while waiting for " + IoErrors.reason(failure));
+            InterruptedIOException interrupted = new InterruptedIOException(
+                    "interrupted while waiting for " + failure.getFile() + ", which is in use");
             interrupted.initCause(failure);
             throw interrupted;
         }

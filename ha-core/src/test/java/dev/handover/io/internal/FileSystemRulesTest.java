@@ -1,7 +1,7 @@
-package dev.handover.io;
+package dev.handover.io.internal;
 
-import static dev.handover.io.FileSystemRules.POSIX;
-import static dev.handover.io.FileSystemRules.WINDOWS;
+import static dev.handover.io.internal.FileSystemRules.POSIX;
+import static dev.handover.io.internal.FileSystemRules.WINDOWS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,0 +1,5 @@
+/** Internal: the differences between the file systems of POSIX and Windows. No release promises this package. */
+@NullMarked
+package dev.handover.io.internal;
+
+import org.jspecify.annotations.NullMarked;
