@@ -14,7 +14,7 @@
   <description>Coordination through ZooKeeper: the configuration store, membership and an embedded server.</description>
 
   <properties>
-    <handover.test.jvms>2</handover.test.jvms>
+    <handover.test.jvms>4</handover.test.jvms>
   </properties>
 
   <dependencies>
@@ -153,12 +153,6 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
-    </profile>
-    <profile>
-      <id>system</id>
-      <properties>
-        <handover.test.jvms>4</handover.test.jvms> <!-- these tests mostly wait for ZooKeeper -->
-      </properties>
     </profile>
   </profiles>
 </project>

@@ -2,6 +2,8 @@ package dev.handover.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -369,6 +371,7 @@ class HandshakeTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag(Tier.SYSTEM)
     void shouldSayThatALongMessageIsOnItsWayButNotOfOneThatNeverEnds(boolean epoll) throws Exception {
         try (Node a = Node.start("a", epoll, 0, s -> s.silenceTimeout(Duration.ofSeconds(1)));
                 Stranger s = new Stranger(a.address())) {

@@ -51,6 +51,7 @@ import org.springframework.context.support.GenericApplicationContext;
 
 /** Health, endpoint and metrics over HTTP, as load balancers and operators see them. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class ActuatorTest {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
@@ -191,7 +192,6 @@ class ActuatorTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldStayAliveThoughNothingCanBeDecided() throws Exception {
         try (ConfigurableApplicationContext context = run("handover.min-in-sync=2")) {
             Await.until(

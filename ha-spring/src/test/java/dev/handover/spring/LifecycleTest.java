@@ -50,6 +50,7 @@ import org.springframework.context.support.GenericApplicationContext;
 
 /** When groups are joined, handed over and left, and when the instance takes traffic. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class LifecycleTest {
     private static final GroupId ORDERS = GroupId.of("orders");
 
@@ -155,7 +156,6 @@ class LifecycleTest {
 
     /** Spring would begin with the next phase, that of the web server, after the time-out of this one. */
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldServeForTheStopDelayThoughSpringAllowsLessForAPhase() {
         List<Long> drained = new CopyOnWriteArrayList<>();
         ApplicationContextInitializer<GenericApplicationContext> more =
@@ -327,7 +327,6 @@ class LifecycleTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldTakeNoTrafficWhileItLeadsAndCanCommitNothing() throws Exception {
         try (ConfigurableApplicationContext context = run("a", it -> {})) {
             ApplicationAvailability availability = context.getBean(ApplicationAvailability.class);

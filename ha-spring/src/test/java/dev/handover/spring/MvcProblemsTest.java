@@ -2,6 +2,8 @@ package dev.handover.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.NotLeaderException;
 import jakarta.servlet.DispatcherType;
 import java.util.EnumSet;
@@ -23,6 +25,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /** {@link MvcProblems} in an application whose error page, like everything else, needs a login. */
+@Tag(Tier.SYSTEM)
 class MvcProblemsTest extends ProblemContract {
     MvcProblemsTest() {
         super(WebApplicationType.SERVLET, Application.class);

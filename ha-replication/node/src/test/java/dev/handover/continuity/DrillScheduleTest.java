@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Weeks pass, and the nodes of a cluster look now and then whether a drill is due. */
 @Timeout(60)
+@Tag(Tier.SYSTEM)
 class DrillScheduleTest {
     private static final NodeId A = NodeId.of("a");
     private static final NodeId B = NodeId.of("b");
@@ -158,7 +159,6 @@ class DrillScheduleTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldTryAgainUntilTheGroupIsWholeAndThenTakeAnother() throws Exception {
         DrillSchedule a = started(A, "TUE 10:00-16:00 UTC");
         DrillSchedule b = started(B, "TUE 10:00-16:00 UTC");

@@ -3,6 +3,8 @@ package dev.handover.continuity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** An operator does drills with a node whose group does what the test says. */
 @Timeout(60)
+@Tag(Tier.SYSTEM)
 class DrillsTest {
     private static final GroupId GROUP = GroupId.of("orders");
     private static final NodeId A = NodeId.of("a");

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What docs/voters.md says about starts, losses and changes of voters. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class ChangedVotersTest extends VotersFixture {
     private ReplicatedLog start(String name, String voters) throws Exception {
         ReplicatedLog log = begin(name, voters);
@@ -100,7 +101,6 @@ class ChangedVotersTest extends VotersFixture {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldReplaceAVoterWithRestartsOneAfterTheOther() throws Exception {
         for (String name : new String[] {"a", "b", "c"}) {
             begin(name, voters("a", "b", "c"));

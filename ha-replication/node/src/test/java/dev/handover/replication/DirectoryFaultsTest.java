@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes whose data directory was changed behind their back (R12): what happens, and what an operator sees. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class DirectoryFaultsTest {
     private static final StorageOptions STORAGE =
             StorageOptions.defaults().withSegmentBytes(1 << 16).withReserveBytes(0);
@@ -301,7 +302,6 @@ class DirectoryFaultsTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldKeepASecondProcessOutAndBeKeptOutByAFirst() throws Exception {
         pair();
         try (Child second = start("a")) {

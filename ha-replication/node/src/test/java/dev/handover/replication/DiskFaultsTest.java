@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes on disks that fail, hang or are full (R15): what happens, what an operator sees, and that nothing acknowledged is lost. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class DiskFaultsTest {
     private static final String EIO = "Input/output error";
     private static final String SEGMENTS = ".segment";
@@ -252,7 +253,6 @@ class DiskFaultsTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldGiveTheLeadershipToAFollowerThatHasRoomWhenTheLeadersDiskIsFull() throws Exception {
         List<Running> all = start(1 << 18, "a", "b", "c");
         Running a = all.get(0);
@@ -279,7 +279,6 @@ class DiskFaultsTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldRefuseCommandsWhileTheLeadersDiskIsFullAndGoOnByItself() throws Exception {
         List<Running> both = start(1 << 18, "a", "b");
         Running a = both.get(0);

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each failover is recorded once, with what was observed and measured, whoever dies meanwhile. */
+@Tag(Tier.SYSTEM)
 class FailoverRecordsTest {
     private static final Pattern RECORD =
             Pattern.compile("\"from\":\"(\\w+)\",\"to\":(?:\"(\\w+)\"|null),\"epoch\":(\\d+)");
@@ -125,7 +126,6 @@ class FailoverRecordsTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     @Tag(Repetitions.TAG)
-    @Tag(Tier.SYSTEM)
     void shouldRecordEachFailoverOnceWhoeverIsKilledMeanwhile(int size) throws Exception {
         int rounds = Integer.getInteger("continuity.rounds", Repetitions.of(10, 30));
         long seed = Repetitions.seed();

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The thread that runs state machines and callbacks stands still, in application code. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class HeldUpTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -194,7 +195,6 @@ class HeldUpTest {
 
     /** The follower's own applier is not needed for an answer of the leader. */
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldAnswerOnAFollowerWhoseCallbackBlocks() throws Exception {
         List<Running> nodes = cluster.startInSync("a", "b");
         ReplicatedLog log = nodes.get(1).log();
@@ -211,7 +211,6 @@ class HeldUpTest {
 
     /** The first piece of a snapshot blocks the thread that would complete the future. */
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldAnswerWhoWaitsForASnapshotThatBlocksAtAClose() throws Exception {
         cluster.machines = () -> new Journal() {
             @Override
@@ -263,7 +262,6 @@ class HeldUpTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldCloseWhileACallbackBlocks() throws Exception {
         ReplicatedLog log = logThatBlocks();
         CompletableFuture<byte[]> blocked = log.submit(bytes("block"));

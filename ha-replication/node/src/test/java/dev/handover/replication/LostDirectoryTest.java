@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Data directories that vanish: under a running node, and between two runs while the configuration store stays. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class LostDirectoryTest {
     @TempDir
     Path directory;
@@ -117,7 +118,6 @@ class LostDirectoryTest {
 
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "deletes or renames a directory with open files")
-    @Tag(Tier.SYSTEM)
     void shouldStopWhenOnlyTheGroupsFilesAreDeleted() throws Exception {
         shouldStop(data -> Files.delete(data.resolve("g/lock")), "lock does not exist any more");
     }

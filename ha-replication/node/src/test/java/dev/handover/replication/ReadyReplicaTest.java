@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
  * state machine stands still.
  */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class ReadyReplicaTest {
     private static final NodeId B = NodeId.of("b");
     private static final NodeId C = NodeId.of("c");
@@ -141,7 +142,6 @@ class ReadyReplicaTest {
 
     /** A state that takes longer to restore than a command may take. */
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldLoseNoRequestInARollingRestartThatWaitsForReadiness() throws Exception {
         cluster.settings =
                 builder -> builder.commandTimeout(Duration.ofSeconds(2)).sessionTimeout(Duration.ofMinutes(1));
@@ -212,7 +212,6 @@ class ReadyReplicaTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldLeadOnWhenACommandIsSlowOnEveryReplica() throws Exception {
         cluster.machines = Slow::new;
         cluster.settings =

@@ -5,6 +5,8 @@ import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.Role;
 import dev.handover.event.HaEvent;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes whose disk fails under a snapshot: that snapshot is lost, the log and its replica go on, and an operator sees which file and why. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class SnapshotFaultsTest {
     private static final String EIO = "Input/output error";
 

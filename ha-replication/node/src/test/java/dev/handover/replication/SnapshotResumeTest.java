@@ -4,6 +4,8 @@ import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.event.HaEvent;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A snapshot on its way between two nodes on real disks, and what is sent again when the way is lost in the middle. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class SnapshotResumeTest {
     private static final int STATE_BYTES = 12 << 20;
     private static final NodeId A = NodeId.of("a");

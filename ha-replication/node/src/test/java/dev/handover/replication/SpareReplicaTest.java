@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes whose commits do not wait for the slowest replica: what it gives, what it costs, and when it is on. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class SpareReplicaTest {
     private static final StorageOptions SMALL =
             StorageOptions.defaults().withSegmentBytes(1 << 20).withReserveBytes(0);
@@ -193,7 +194,6 @@ class SpareReplicaTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldFollowTheSettingThroughRollingRestarts() throws Exception {
         cluster.settings = builder -> builder.maxFeatureLevel(FeatureLevels.NEWEST); // keeps the way back
         get(cluster.startInSync("a", "b", "c").get(0).log().submit(bytes("x")));

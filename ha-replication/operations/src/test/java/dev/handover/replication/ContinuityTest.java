@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What nodes observe beside a change of the leader, and tell each other. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class ContinuityTest {
     private final TestCluster cluster = new TestCluster();
 
@@ -93,7 +94,6 @@ class ContinuityTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldProveThatCallersAreServedWhileTheStoreIsAway() throws Exception {
         List<Running> nodes = cluster.startInSync("a", "b");
         HaNode b = nodes.get(1).node();
@@ -151,7 +151,6 @@ class ContinuityTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldNameBothCausesOfALeaderThatIsKilledWhileTheStoreIsAway() throws Exception {
         List<Running> nodes = cluster.startInSync("a", "b", "c");
         HaNode c = nodes.get(2).node();
@@ -200,7 +199,6 @@ class ContinuityTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldTakeAnOpenBreakerForAnIncidentUntilItIsClosed() throws Exception {
         HaNode a = cluster.startInSync("a").get(0).node();
         AtomicBoolean works = new AtomicBoolean();

@@ -5,6 +5,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.HandoverException;
 import dev.handover.replication.StateMachine;
@@ -34,6 +36,7 @@ import org.springframework.integration.support.leader.LockRegistryLeaderInitiato
 
 /** The contract of {@link Lock}, and what Spring Integration does with it, on three nodes. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class SharedLockRegistryTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<LockRegistryLeaderInitiator> initiators = new ArrayList<>();

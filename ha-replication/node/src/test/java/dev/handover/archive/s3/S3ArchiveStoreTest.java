@@ -3,6 +3,8 @@ package dev.handover.archive.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.ArchiveStores;
 import dev.handover.testkit.ArchiveStoreCheck;
@@ -32,6 +34,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 
 /** The AWS SDK against what a store with the interface of S3 may answer; a real one is in system-tests/archive. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class S3ArchiveStoreTest {
     @BeforeAll
     static void giveCredentials() {

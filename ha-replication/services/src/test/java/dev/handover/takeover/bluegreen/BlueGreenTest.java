@@ -15,6 +15,8 @@ import static dev.handover.event.HaEvent.SwitchStep.WARM;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.ReplicaClosedException;
 import dev.handover.SwitchRefusedException;
@@ -43,6 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Switches of whole nodes. */
 @Timeout(120)
+@Tag(Tier.SYSTEM)
 class BlueGreenTest {
     private final TestService service = new TestService();
     private final AtomicBoolean stop = new AtomicBoolean();
