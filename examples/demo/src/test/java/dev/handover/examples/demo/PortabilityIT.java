@@ -12,8 +12,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -56,7 +54,6 @@ class PortabilityIT {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX)
     void shouldFailOverWithoutProcAndTakeItsServersAlongWhenItIsKilled() {
         try (Child demo =
                 withoutProc("--rounds", "1000", "--writers", "2", "--plain").start()) {
@@ -73,7 +70,6 @@ class PortabilityIT {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX)
     void shouldStopTheLeaderInOrderWithoutProc() {
         String output = withoutProc("--stop", "--rounds", "1", "--writers", "2", "--plain")
                 .succeed();

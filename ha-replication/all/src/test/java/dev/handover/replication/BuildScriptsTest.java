@@ -1,0 +1,92 @@
+package dev.handover.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.handover.ProjectFiles;
+import dev.handover.Tier;
+import dev.handover.harness.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code .ci/run} passes only if every stage has passed, and missing programs are named together. */
+@Tag(Tier.SYSTEM)
+class BuildScriptsTest {
+
+    @TempDir
+    Path project;
+
+    @Test
+    void shouldListAllMissingProgramsInOneMessage() {
+        Program.Result result = Program.of(
+                        "/bin/bash",
+                        ProjectFiles.ROOT.resolve("system-tests/prerequisites").toString())
+                .env("PATH", project.toString())
+                .env("HANDOVER_WINDOWS_JDK", project.toString())
+                .run();
+
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.output())
+                .contains("redis-cli (package redis-tools)", "curl", "haproxy", "wine", "a JDK for Windows")
+                .containsOnlyOnce("--install");
+    }
+
+    @Test
+    void shouldPassAndNameAFlakyTest() throws IOException {
+        Program.Result result = runCi("<flakyFailure/>", 0);
+
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        assertThat(summary(result)).contains("1 flaky", "FLAKY   SomeIT.shouldWork", "== PASSED");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"<failure/>, 1, FAILED  SomeIT", "<skipped/>, 0, SKIPPED SomeIT", "'', 124, at the time limit"})
+    void shouldFailAndStillRunTheOtherStages(String outcome, int exitCode, String reason) throws IOException {
+        Program.Result result = runCi(outcome, exitCode);
+
+        assertThat(result.exitCode()).as(result.output()).isEqualTo(1);
+        assertThat(summary(result))
+                .contains("first: passed", "system: FAILED", reason, "release: passed", "mutations: passed")
+                .doesNotContain("PASSED");
+    }
+
+    private static String summary(Program.Result result) {
+        return result.output().substring(result.output().indexOf("== Summary"));
+    }
+
+    /** Runs a copy of the script with a double of Maven, whose system tier has one test with this outcome. */
+    private Program.Result runCi(String outcome, int exitCode) throws IOException {
+        script("system-tests/prerequisites", "echo /jdk");
+        script(".ci/try-release", ":");
+        script(
+                "bin/mvn",
+                """
+                case "$*" in *-Psystem*) outcome='%s' code=%d ;; *) outcome= code=0 ;; esac
+                mkdir -p target/surefire-reports
+                report=target/surefire-reports/TEST-SomeIT.xml
+                echo "<testsuite><testcase classname='SomeIT' name='shouldWork'>$outcome</testcase></testsuite>" > $report
+                touch -d '1 second' $report
+                exit $code
+                """
+                        .formatted(outcome, exitCode));
+        for (String file : List.of(".ci/run", ".ci/Reports.java")) {
+            Files.copy(ProjectFiles.ROOT.resolve(file), project.resolve(file));
+        }
+        return Program.of("bash", project.resolve(".ci/run").toString())
+                .firstInPath(project.resolve("bin"))
+                .run();
+    }
+
+    private void script(String name, String commands) throws IOException {
+        Path file = project.resolve(name);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, "#!/bin/sh\n" + commands + "\n");
+        assertThat(file.toFile().setExecutable(true)).isTrue();
+    }
+}
