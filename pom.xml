@@ -87,6 +87,7 @@
     <handover.test.long>false</handover.test.long>
     <!-- The tiers that need other programs check them in the phase validate. -->
     <handover.prerequisites.phase>none</handover.prerequisites.phase>
+    <skipPrerequisites>false</skipPrerequisites>
     <!-- See the profile checks. -->
     <spotless.check.skip>true</spotless.check.skip>
   </properties>
@@ -548,18 +549,29 @@
         <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.1.0</version>
         <inherited>false</inherited>
         <executions>
           <execution>
             <id>prerequisites</id>
             <phase>${handover.prerequisites.phase}</phase>
             <goals>
-              <goal>exec</goal>
+              <goal>run</goal>
             </goals>
             <configuration>
-              <executable>${project.basedir}/system-tests/prerequisites</executable>
+              <skip>${skipPrerequisites}</skip>
+              <target> <!-- Ant, because the list then is in Maven's last message -->
+                <exec executable="bash" outputproperty="missing" resultproperty="exit.code" logError="false">
+                  <arg value="${project.basedir}/system-tests/prerequisites"/>
+                </exec>
+                <fail message="${line.separator}${missing}">
+                  <condition>
+                    <isfailure code="${exit.code}"/>
+                  </condition>
+                </fail>
+              </target>
             </configuration>
           </execution>
         </executions>
