@@ -480,11 +480,9 @@ class ManyLogsOnDiskTest {
     /** In the same round as a log that is forced for itself. Which thread takes what is a matter of chance: if it is not so, all go on. */
     private static boolean hang(ManyLogs node) {
         FaultyDisk disk = node.disk();
-        disk.stall(JOURNALS, Operation.FORCE);
-        disk.stall(SEGMENTS, Operation.FORCE);
-        if (isSoon(() -> !disk.waiting(JOURNALS).isEmpty()
-                        && !disk.waiting(SEGMENTS).isEmpty())
-                && disk.waiting(JOURNALS).get(0).matches(".*-disk-[0-9]+")) {
+        disk.stallForcesFrom(".*-disk-[0-9]+", JOURNALS, SEGMENTS); // in nearly all rounds, the disk thread is first
+        Await.until("a helper takes the journal", () -> !disk.waiting(JOURNALS).isEmpty());
+        if (isSoon(() -> !disk.waiting(SEGMENTS).isEmpty())) {
             return true;
         }
         disk.letGo();

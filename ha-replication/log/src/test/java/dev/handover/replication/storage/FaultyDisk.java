@@ -39,6 +39,8 @@ public final class FaultyDisk implements Disk {
         }
     }
 
+    private record Trigger(String threadName, String nameEnds, String othersEnd) {}
+
     private final Disk real;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -49,6 +51,7 @@ public final class FaultyDisk implements Disk {
     /** Blocks that have no room yet, of sparse files. */
     private final Map<Path, BitSet> holes = new HashMap<>();
 
+    private Trigger trigger;
     private int failed;
     private long room = Long.MAX_VALUE;
     private boolean tearsNext;
@@ -113,10 +116,19 @@ public final class FaultyDisk implements Disk {
         locked(() -> stalled.add(new Stall(nameEnds, EnumSet.of(first, more))));
     }
 
+    /**
+     * Lets the forces of both kinds of files hang, from the moment at which a thread whose name matches the regular
+     * expression forces a file of the first kind.
+     */
+    public void stallForcesFrom(String threadName, String nameEnds, String othersEnd) {
+        locked(() -> trigger = new Trigger(threadName, nameEnds, othersEnd));
+    }
+
     /** What hangs goes on. */
     public void letGo() {
         locked(() -> {
             stalled.clear();
+            trigger = null;
             changed.signalAll();
             return true;
         });
@@ -199,6 +211,13 @@ public final class FaultyDisk implements Disk {
             long left = TimeUnit.SECONDS.toNanos(LONGEST_STALL_SECONDS);
             if (operation == Operation.FORCE) {
                 forces.merge(path, 1, Integer::sum);
+                if (trigger != null
+                        && path.toString().endsWith(trigger.nameEnds)
+                        && Thread.currentThread().getName().matches(trigger.threadName)) {
+                    stall(trigger.nameEnds, Operation.FORCE);
+                    stall(trigger.othersEnd, Operation.FORCE);
+                    trigger = null;
+                }
             }
             try {
                 Thread me = Thread.currentThread();
