@@ -134,7 +134,7 @@ class ZooKeeperProcessIT {
     @Test
     void shouldWatchAnnounceAndTellReachabilityAcrossAnOutage() throws Exception {
         ZooKeeperConfigurationStore a = open(Duration.ofSeconds(15));
-        ZooKeeperConfigurationStore b = open(Duration.ofSeconds(15));
+        ZooKeeperConfigurationStore b = open(Await.LIMIT); // one of its calls waits for the start of a JVM
         List<Long> epochs = new CopyOnWriteArrayList<>();
         List<Reachability> reached = new CopyOnWriteArrayList<>();
         AtomicReference<List<Member>> members = new AtomicReference<>();
