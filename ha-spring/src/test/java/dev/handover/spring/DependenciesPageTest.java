@@ -41,7 +41,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The service of docs/dependencies.md: what its map says would stop does stop, and nothing else. */
 @Timeout(180)
-@Tag(Tier.LONG)
+@Tag(Tier.SYSTEM)
 class DependenciesPageTest {
     @TempDir
     Path directory;

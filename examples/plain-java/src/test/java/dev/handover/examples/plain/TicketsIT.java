@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.FreePort;
-import dev.handover.Tier;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Failure;
 import dev.handover.continuity.Proof;
@@ -26,7 +25,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,7 +46,6 @@ class TicketsIT {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void shouldGoOnWhenItsLeaderIsKilled(@TempDir Path directory) throws Exception {
         Path errors = directory.resolve("errors");
         String voters = "a=127.0.0.1:" + FreePort.next() + ",b=127.0.0.1:" + FreePort.next() + ",c=127.0.0.1:"

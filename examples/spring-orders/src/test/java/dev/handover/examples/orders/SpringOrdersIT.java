@@ -3,7 +3,6 @@ package dev.handover.examples.orders;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
-import dev.handover.Tier;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -16,7 +15,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +32,6 @@ class SpringOrdersIT {
     private final AtomicBoolean stop = new AtomicBoolean();
 
     @Test
-    @Tag(Tier.LONG)
     @Timeout(480)
     void shouldFailNoRequestInARollingRestartAndLoseNothingWhenTheLeaderIsKilled() throws Exception {
 
