@@ -218,10 +218,15 @@ interface Disk {
         @Override
         public void forceDirectory(Path directory) throws IOException {
             try {
-                PatientOpening.open(directory, () -> {
-                    FileSystemRules.current().syncDirectory(directory);
-                    return directory;
-                });
+                if (FileSystemRules.current() == FileSystemRules.WINDOWS) {
+                    FileSystemRules.WINDOWS.syncDirectory(directory);
+                    return;
+                }
+                // Only the opening is repeated: after a failed fsync, a second one can succeed without writing.
+                try (FileChannel channel =
+                        PatientOpening.open(directory, () -> FileChannel.open(directory, StandardOpenOption.READ))) {
+                    channel.force(true);
+                }
             } catch (IOException e) {
                 throw failed("forcing the directory", directory, e);
             }
