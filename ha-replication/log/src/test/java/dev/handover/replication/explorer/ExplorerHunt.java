@@ -17,6 +17,11 @@ public final class ExplorerHunt {
      * @param scenario number of the only one; or {@link #WITHOUT_SPARE} or {@link #WITH_SPARE}
      */
     public static String hunt(long maxStates, long scenario) {
+        String early = scenario < 0 ? search(maxStates / 8, scenario) : ""; // most violations are near the start
+        return early.isEmpty() ? search(maxStates, scenario) : early;
+    }
+
+    private static String search(long maxStates, long scenario) {
         for (int i = 0; i < Scenario.ALL.size(); i++) {
             if (scenario >= 0 ? scenario != i : Scenario.ALL.get(i).hasSpare() != (scenario == WITH_SPARE)) {
                 continue;

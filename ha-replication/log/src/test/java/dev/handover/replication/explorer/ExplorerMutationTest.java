@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Which mutations of the core the explorer finds, too. Profile {@code mutation}; {@code explore.states} (80,000) bounds the search of each scenario, {@code sim.mutation} names a single mutation. Those
+ * Which mutations of the core the explorer finds, too. Profile {@code mutation}; {@code explore.states} (80,000) bounds the search of each scenario, {@code sim.mutation} tries a single mutation, also one that is not listed. Those
  * that need snapshots, sessions, other releases or more time than the scenarios have are the simulator's.
  */
 @Tag("mutation")
@@ -25,7 +25,6 @@ class ExplorerMutationTest {
             "r2-stale-append",
             "r2-epoch-not-forced",
             "r3-length-only",
-            "r4-own-end",
             "r4-not-durable",
             "r4-older-epoch",
             "r4-keeps-counting",
@@ -39,14 +38,14 @@ class ExplorerMutationTest {
             "r16-no-round");
 
     @Test
-    @Timeout(7200)
+    @Timeout(1200)
     void shouldFindTheMutationsThatItHasFoundBefore() throws Exception {
         String only = System.getProperty("sim.mutation");
         long states = Long.getLong("explore.states", 80_000);
         List<String> missed = new ArrayList<>();
         int tried = 0;
         for (Mutation mutation : Mutation.ALL) {
-            if (only != null && !only.equals(mutation.name())) {
+            if (only == null ? !FOUND.contains(mutation.name()) : !only.equals(mutation.name())) {
                 continue;
             }
             String found = Mutant.hunt(mutation, ExplorerHunt.class.getName(), states, ExplorerHunt.WITHOUT_SPARE);
@@ -62,6 +61,21 @@ class ExplorerMutationTest {
         assertThat(missed)
                 .as("mutations that the explorer does not find any more")
                 .isEmpty();
+    }
+
+    /** The shortest violation has 13 steps, and about 180,000 states come before it. */
+    @Test
+    @Timeout(1200)
+    void shouldFindAnAcknowledgementOfEntriesThatTheLeaderLacks() throws Exception {
+        Mutation mutation = Mutation.ALL.stream()
+                .filter(one -> one.name().equals("r4-own-end"))
+                .findFirst()
+                .orElseThrow();
+
+        String found =
+                Mutant.hunt(mutation, ExplorerHunt.class.getName(), 400_000, Scenario.numberOf("pair, transfer"));
+
+        assertThat(found).contains("I5: ");
     }
 
     @ParameterizedTest

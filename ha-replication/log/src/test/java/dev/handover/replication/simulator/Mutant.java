@@ -45,7 +45,7 @@ public final class Mutant {
 
     private static String hunt(Mutation mutation, List<String> tests, String hunter, long first, long second)
             throws IOException, ReflectiveOperationException {
-        Path classes = compile(mutation);
+        Path classes = compile(mutation, hunter);
         try (URLClassLoader loader = new SimulatorFirst(classes)) {
             for (String name : tests) {
                 String direct = failing(loader.loadClass("dev.handover.replication." + name));
@@ -98,8 +98,8 @@ public final class Mutant {
         return "";
     }
 
-    private static Path compile(Mutation mutation) throws IOException {
-        Path home = Path.of("target", "mutants", mutation.name());
+    private static Path compile(Mutation mutation, String hunter) throws IOException {
+        Path home = Path.of("target", "mutants", hunter, mutation.name()); // hunters run in parallel JVMs
         Path sources = Files.createDirectories(home.resolve("src"));
         Path classes = Files.createDirectories(home.resolve("classes"));
         List<Path> files = new ArrayList<>();
