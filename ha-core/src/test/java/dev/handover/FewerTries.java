@@ -5,7 +5,7 @@ import net.jqwik.api.lifecycle.PropertyExecutionResult;
 import net.jqwik.api.lifecycle.PropertyExecutor;
 import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
-/** A fifth of a property's tries in the ordinary build; see {@link Repetitions}. */
+/** A fifth of a property's tries outside {@code -Plong}; see {@link Repetitions}. */
 public final class FewerTries implements AroundPropertyHook {
     @Override
     public PropertyExecutionResult aroundProperty(PropertyLifecycleContext context, PropertyExecutor property) {
