@@ -115,9 +115,19 @@ class SkippedEntryTest {
         });
     }
 
+    /** Repeats the command if its refusal says so: a replica that has not stopped yet can take over meanwhile. */
     private Configuration skip(long index, long epoch, String confirmation) throws Exception {
         try (ConfigurationStore store = cluster.store.connect()) {
-            return new EntrySkip(store, GROUP, Duration.ofSeconds(Long.MAX_VALUE)).carryOut(index, epoch, confirmation);
+            for (int takeOvers = 0; ; takeOvers++) {
+                try {
+                    return new EntrySkip(store, GROUP, Duration.ofSeconds(Long.MAX_VALUE))
+                            .carryOut(index, epoch, confirmation);
+                } catch (RecoveryRefusedException e) {
+                    if (!e.getMessage().contains("has changed meanwhile") || takeOvers == cluster.running.size()) {
+                        throw e;
+                    }
+                }
+            }
         }
     }
 
