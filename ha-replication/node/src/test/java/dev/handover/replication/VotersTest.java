@@ -7,6 +7,7 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
+import dev.handover.Registration;
 import dev.handover.Role;
 import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
@@ -15,6 +16,7 @@ import dev.handover.replication.admin.VoterClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -108,8 +110,9 @@ class VotersTest extends VotersFixture {
         BlockingQueue<String> leaders = new LinkedBlockingQueue<>();
         AtomicInteger running = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
+        Map<String, Registration> tasks = new HashMap<>();
         for (HaNode node : nodes.values()) {
-            node.leadership("billing").runWhileLeading(leading -> {
+            Registration task = node.leadership("billing").runWhileLeading(leading -> {
                 most.accumulateAndGet(running.incrementAndGet(), Math::max);
                 leaders.add(node.id().value());
                 try {
@@ -118,6 +121,7 @@ class VotersTest extends VotersFixture {
                     running.decrementAndGet();
                 }
             });
+            tasks.put(node.id().value(), task);
         }
         String first = leaders.poll(30, TimeUnit.SECONDS);
         assertThat(first).isNotNull();
@@ -125,6 +129,7 @@ class VotersTest extends VotersFixture {
         Await.until(
                 "others are in sync",
                 () -> log.status().configuration().inSync().size() == 3);
+        tasks.get(first).close(); // only this promises that the task ends before the next leader's begins
         nodes.remove(first).close();
         String second = first;
         while (first.equals(second)) { // a task that was interrupted for a moment begins again on the same node
