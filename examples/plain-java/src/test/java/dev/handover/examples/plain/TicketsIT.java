@@ -86,7 +86,7 @@ class TicketsIT {
         try (ConfigurationStore store =
                 VoterClient.connect(NettyTransport.listen("127.0.0.1", 0), "default", voters, Duration.ofSeconds(20))) {
             List<Failure> survived = List.of(Failure.HAND_OVER, Failure.KILLED);
-            Await.until(survived + " are recorded", () -> survived.equals(measured(store)));
+            Await.value(survived + " are recorded", () -> measured(store), survived::equals);
         }
         shouldEndInOrder(errors);
     }
