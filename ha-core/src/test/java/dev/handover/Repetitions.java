@@ -1,8 +1,8 @@
 package dev.handover;
 
 /**
- * How often a test repeats something: a few times in its own tier, and fully with {@code mvn verify -Plong}. A test that
- * calls {@link #of} has the tag {@value #TAG}, so that it runs in both.
+ * How often a test repeats something: a few times in its own tier, and fully with {@code mvn verify -Plong}. A test
+ * that calls {@link #of} has the tag {@value #TAG}, so that it runs in both.
  */
 public final class Repetitions {
 
@@ -14,7 +14,9 @@ public final class Repetitions {
         return Boolean.getBoolean("handover.test.long") ? all : ordinary;
     }
 
-    /** Returns the seed of a random test: {@code -Dseed} if given, a fresh one with {@code -Plong}, else a fixed one. */
+    /**
+     * Returns the seed of a random test: {@code -Dseed} if given, a fresh one with {@code -Plong}, else a fixed one.
+     */
     public static long seed() {
         long seed = Long.getLong("seed", Boolean.getBoolean("handover.test.long") ? System.nanoTime() : 1);
         System.out.println("-Dseed=" + seed);

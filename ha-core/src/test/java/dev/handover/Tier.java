@@ -1,8 +1,8 @@
 package dev.handover;
 
 /**
- * Tags that move a test out of the first tier, {@code mvn verify}. A class whose name ends in {@code IT} is a system test
- * without a tag. See docs/testing.md.
+ * Tags that move a test out of the first tier, {@code mvn verify}. A class whose name ends in {@code IT} is a system
+ * test without a tag. See docs/testing.md.
  */
 public final class Tier {
 

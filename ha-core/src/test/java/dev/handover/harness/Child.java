@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * A process that a test has started with {@link Program#start}. A thread collects its output, so the process never blocks
- * on a full pipe, and the test never blocks on a read. A wait that fails shows the last lines of the output.
+ * A process that a test has started with {@link Program#start}. A thread collects its output, so the process never
+ * blocks on a full pipe, and the test never blocks on a read. A wait that fails shows the last lines of the output.
  */
 public final class Child implements AutoCloseable {
 

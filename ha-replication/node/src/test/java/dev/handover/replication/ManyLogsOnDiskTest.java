@@ -565,7 +565,7 @@ class ManyLogsOnDiskTest {
         a.disk().letGo();
         closer.join(20_000);
         assertThat(closer.isAlive()).isFalse();
-        Await.until("nobody is at it any more", () -> !makesAJournal());
+        Await.until("no journal is being made", () -> !makesAJournal());
         assertThat(JournalProbe.journals(a.home())).isEmpty();
 
         a.start();

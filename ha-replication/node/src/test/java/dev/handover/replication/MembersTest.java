@@ -75,7 +75,7 @@ class MembersTest {
         again.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
         assertThat(inSync(a)).isEqualTo(nodes("a", "b", "c"));
         assertThat(again.log().status().self().logId()).isNotEqualTo(before.logId());
-        Await.until("c has everything", () -> again.journal().commands.size() == 51);
+        Await.until("c has caught up", () -> again.journal().commands.size() == 51);
     }
 
     @Test
@@ -139,7 +139,7 @@ class MembersTest {
         assertThat(replaced.logId()).isNotEqualTo(old.logId());
         assertThat(a.log().status().configuration().isInSync(replaced)).isTrue();
         assertThat(a.log().status().configuration().isInSync(old)).isFalse();
-        Await.until("b has everything", () -> b.journal().commands.contains("x"));
+        Await.until("b has caught up", () -> b.journal().commands.contains("x"));
         a.node().close();
         cluster.running.remove("a");
         b.log().submit(bytes("z")).get(20, TimeUnit.SECONDS); // it may even lead: what it has is the group's

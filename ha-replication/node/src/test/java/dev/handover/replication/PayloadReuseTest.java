@@ -135,7 +135,7 @@ class PayloadReuseTest {
     }
 
     private Running leader() throws InterruptedException {
-        Await.until("somebody leads", () -> cluster.running.values().stream()
+        Await.until("one node leads", () -> cluster.running.values().stream()
                 .anyMatch(r -> r.log().status().role().leads()));
         return cluster.running.values().stream()
                 .filter(r -> r.log().status().role().leads())

@@ -191,7 +191,7 @@ class PreferredLeaderTest {
         assertThat(a.log().submit(bytes("2")).get(20, TimeUnit.SECONDS)).isEqualTo(bytes("2"));
         assertThat(leads(a)).as("who is left leads").isTrue();
         a.node().resume().get(20, TimeUnit.SECONDS);
-        Await.until("nobody drains", () -> a.node().members().stream()
+        Await.until("no node drains", () -> a.node().members().stream()
                 .noneMatch(member -> member.attributes().containsKey("draining")));
         CompletableFuture<Void> endless = a.node().drain(TestCluster.LONG);
         a.node().close();

@@ -108,7 +108,7 @@ class SpareReplicaTest {
         assertThat(configuration().leader().node()).isEqualTo(NodeId.of("a"));
 
         cluster.start("b"); // the remedy
-        Await.until("c has everything", () -> c.journal().commands.equals(MISSED));
+        Await.until("c has caught up", () -> c.journal().commands.equals(MISSED));
     }
 
     @Test

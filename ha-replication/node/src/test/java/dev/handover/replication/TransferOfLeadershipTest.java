@@ -115,7 +115,7 @@ class TransferOfLeadershipTest {
     }
 
     private Running leader() throws InterruptedException {
-        Await.until("somebody leads", () -> cluster.running.values().stream()
+        Await.until("one node leads", () -> cluster.running.values().stream()
                 .anyMatch(r -> r.log().status().role() == Role.LEADER));
         return cluster.running.values().stream()
                 .filter(r -> r.log().status().role() == Role.LEADER)

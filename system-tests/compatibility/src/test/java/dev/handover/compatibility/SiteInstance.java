@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A running node of one of two sites with voters, of any release from preview 3 on. It has shared state, and a group with
- * an outbox. Like {@link Instance}, it passes only types of the JDK.
+ * A running node of one of two sites with voters, of any release from preview 3 on. It has shared state, and a group
+ * with an outbox. Like {@link Instance}, it passes only types of the JDK.
  */
 public interface SiteInstance extends AutoCloseable {
 

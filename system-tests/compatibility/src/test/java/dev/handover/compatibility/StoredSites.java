@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 
 /**
- * Two sites with voters, shared state and an outbox, with all their data in one directory. {@code record} runs it with the
- * classes of a release, and {@link StoredSitesTest} opens what is left with those of today.
+ * Two sites with voters, shared state and an outbox, with all their data in one directory. {@code record} runs it with
+ * the classes of a release, and {@link StoredSitesTest} opens what is left with those of today.
  */
 final class StoredSites implements AutoCloseable {
 

@@ -25,7 +25,10 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Voters, shared state, outboxes and second sites of a release: their files open whole, and their nodes can be upgraded. */
+/**
+ * Voters, shared state, outboxes and second sites of a release: their files open whole, and their nodes can be
+ * upgraded.
+ */
 @Timeout(240)
 @ParameterizedClass
 @MethodSource("dev.handover.compatibility.Release#withVoters")

@@ -20,18 +20,11 @@ import java.util.stream.Collectors;
 /**
  * A cluster of kv-server processes, with a ZooKeeper or as their own voters, for tests that kill and pause them:
  *
- * <pre>{@code
- * try (KvCluster cluster = KvCluster.in(directory).nodes(3).start()) {
- *     KvNode leader = cluster.leader();
- *     leader.kill();
- *     KvNode next = cluster.awaitOtherLeader(leader);
- *     leader.start();
- *     cluster.awaitInSync(3);
- * }
- * }</pre>
+ * <pre>{@code try (KvCluster cluster = KvCluster.in(directory).nodes(3).start()) { KvNode leader = cluster.leader();
+ * leader.kill(); KvNode next = cluster.awaitOtherLeader(leader); leader.start(); cluster.awaitInSync(3); } }</pre>
  *
- * <p>The runnable jar is looked for in {@code examples/kv-server/target}, or where the system property {@code kv.jar} says; so these tests run after {@code package}.
- * Logs of all processes are in the directory.
+ * <p>The runnable jar is looked for in {@code examples/kv-server/target}, or where the system property {@code kv.jar}
+ * says; so these tests run after {@code package}. Logs of all processes are in the directory.
  */
 public final class KvCluster implements AutoCloseable {
 
@@ -104,7 +97,10 @@ public final class KvCluster implements AutoCloseable {
                 .collect(Collectors.joining(","));
     }
 
-    /** ZooKeeper's process, to be killed, paused and resumed. With {@link Builder#embeddedZooKeeper} or voters there is none. */
+    /**
+     * ZooKeeper's process, to be killed, paused and resumed. With {@link Builder#embeddedZooKeeper} or voters there is
+     * none.
+     */
     public Child zooKeeper() {
         return zooKeeper;
     }
@@ -146,8 +142,8 @@ public final class KvCluster implements AutoCloseable {
     }
 
     /**
-     * Whether the leader says at the moment that so many replicas are in sync, itself included. One that was replaced without knowing it yet still calls
-     * itself the leader: whoever is in a later epoch shows it.
+     * Whether the leader says at the moment that so many replicas are in sync, itself included. One that was replaced
+     * without knowing it yet still calls itself the leader: whoever is in a later epoch shows it.
      */
     public boolean saysInSync(int count) {
         List<Map<String, String>> infos = nodes.stream()

@@ -15,12 +15,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Which mutations of the core the explorer finds, too. Profile {@code mutation}; {@code explore.states} (80,000) bounds the search of each scenario, {@code sim.mutation} tries a single mutation, also one that is not listed. Those
- * that need snapshots, sessions, other releases or more time than the scenarios have are the simulator's.
+ * Which mutations of the core the explorer finds, too. Profile {@code mutation}; {@code explore.states} (80,000) bounds
+ * the search of each scenario, {@code sim.mutation} tries a single mutation, also one that is not listed. Those that
+ * need snapshots, sessions, other releases or more time than the scenarios have are the simulator's.
  */
 @Tag("mutation")
 class ExplorerMutationTest {
-    /** Found within the default bound; {@code r8-before-barrier} takes more and has a test of its own, see {@link ExplorerTest}. */
+    /**
+     * Found within the default bound; {@code r8-before-barrier} takes more and has a test of its own, see {@link
+     * ExplorerTest}.
+     */
     private static final Set<String> FOUND = Set.of(
             "r2-stale-append",
             "r2-epoch-not-forced",

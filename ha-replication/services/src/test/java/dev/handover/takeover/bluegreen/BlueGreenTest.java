@@ -272,7 +272,7 @@ class BlueGreenTest {
 
     /** An instance hears of every step, though perhaps only when the others have ended the switch. */
     private static void awaitKill(AtomicBoolean once) throws Exception {
-        Await.until("the step has been heard of, and somebody killed", once::get);
+        Await.until("the step is reported, and an instance is killed", once::get);
     }
 
     private AtomicBoolean killWhenItBegins(String heardBy, SwitchStep step, String victim) {
