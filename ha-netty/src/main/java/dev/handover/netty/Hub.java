@@ -50,7 +50,6 @@ final class Hub {
     private final ConcurrentHashMap<NodeId, Outbox> outboxes = new ConcurrentHashMap<>();
     private final Map<NodeId, Peer> peers = new TreeMap<>();
     private final Set<NodeId> named = new HashSet<>();
-    private final Set<NodeId> dismissed = new HashSet<>();
     private final Set<Connection> connections = new LinkedHashSet<>();
     private final LogGate logGate = new LogGate(LOG_AGAIN_NANOS);
     private boolean closing;
@@ -123,7 +122,6 @@ final class Hub {
         wanted.forEach((id, address) -> {
             if (!id.equals(self)) {
                 named.add(id);
-                dismissed.remove(id);
                 Peer peer = peer(id);
                 boolean moved = !address.equals(peer.dial().target());
                 peer.dial().target(address);
@@ -136,10 +134,13 @@ final class Hub {
         });
     }
 
+    /**
+     * Ends the connections with a peer that is no longer named. It is accepted if it connects again, because a node
+     * that does not vote needs a connection to register.
+     */
     private void dismiss(NodeId id) {
         String reason = self + " is not to be connected with " + id + " any more";
         named.remove(id);
-        dismissed.add(id);
         peer(id).dismiss(reason);
         for (Connection connection : List.copyOf(connections)) {
             Hello hello = connection.hello();
@@ -301,9 +302,6 @@ final class Hub {
             return speaker + " speaks protocol versions " + greeting.lowestVersion() + " to "
                     + greeting.highestVersion() + ", " + self + " speaks " + Wire.LOWEST_VERSION + " to "
                     + Wire.HIGHEST_VERSION + ": upgrade the older one";
-        }
-        if (dismissed.contains(speaker)) {
-            return self + " is not to be connected with " + speaker + " any more";
         }
         String refusal = listener.refusalOf(hello);
         return refusal == null ? duplicateOf(hello, channel) : refusal;

@@ -264,8 +264,8 @@ public final class NettyTransport implements Transport, Expiring {
 
     /**
      * {@inheritDoc} This node itself may be among them and is ignored. An unresolved address is resolved for every
-     * attempt, on another thread. Peers that were never in this map are accepted when they connect. A peer that was in
-     * the map and no longer is gets refused.
+     * attempt, on another thread. A peer that leaves the map is disconnected. Peers that are not in the map are
+     * accepted when they connect, unless the listener refuses them.
      */
     @Override
     public void connectTo(Map<NodeId, InetSocketAddress> peers) {

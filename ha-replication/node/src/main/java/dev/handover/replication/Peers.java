@@ -313,6 +313,9 @@ final class Peers implements TransportListener {
         if (isolated && !peer.node().isTool()) {
             return "node " + node.self() + " is isolated for some seconds, for a drill";
         }
+        if (node.idCheck().refusal() != null && !peer.node().isTool()) {
+            return "this process has stopped its replicas, because another one runs as node " + node.self();
+        }
         if (!peer.cluster().equals(node.options().cluster())) {
             return "node " + node.self() + " belongs to cluster '"
                     + node.options().cluster() + "', node " + peer.node() + " to cluster '" + peer.cluster()

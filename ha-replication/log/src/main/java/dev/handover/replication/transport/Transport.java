@@ -30,7 +30,10 @@ public interface Transport extends AutoCloseable {
         return Integer.MAX_VALUE;
     }
 
-    /** Sets the nodes to which to connect, and their addresses. A node that is no longer in the map is disconnected. */
+    /**
+     * Sets the nodes to which to connect, and their addresses. A node that is no longer in the map is disconnected. It
+     * may connect again: only {@link TransportListener#refusalOf} keeps a node out.
+     */
     void connectTo(Map<NodeId, InetSocketAddress> peers);
 
     /**
