@@ -524,7 +524,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
         }
     }
 
-    private Hello greetedHello() {
+    /** Returns the peer's greeting, which must have arrived. */
+    Hello greetedHello() {
         Hello result = hello;
         if (result == null) {
             throw new IllegalStateException("no greeting yet in phase " + phase);

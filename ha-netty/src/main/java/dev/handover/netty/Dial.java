@@ -3,7 +3,6 @@ package dev.handover.netty;
 import dev.handover.io.IoErrors;
 import io.netty.channel.ChannelFuture;
 import io.netty.util.concurrent.ScheduledFuture;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Objects;
@@ -39,11 +38,9 @@ final class Dial {
     /** Created only once, because a pause also begins in the first milliseconds of a failover. */
     private final Runnable afterPause = this::dialAfterPause;
 
+    private final ProcessAddress processAddress;
     private @Nullable InetSocketAddress target;
-    /** The address of the target's name when it was last reached. */
-    private @Nullable InetSocketAddress lastReached;
-
-    private @Nullable InetAddress lastDialled;
+    private @Nullable InetSocketAddress lastDialled;
     private @Nullable ScheduledFuture<?> pause;
     private @Nullable ChannelFuture connecting;
     private @Nullable Connection connection;
@@ -60,6 +57,7 @@ final class Dial {
     Dial(Hub hub, Peer peer) {
         this.hub = hub;
         this.peer = peer;
+        processAddress = new ProcessAddress(hub, peer.id());
     }
 
     /** Sets the address of the peer; null if it must not be dialled. */
@@ -69,7 +67,7 @@ final class Dial {
         }
         stop(null);
         target = newTarget;
-        lastReached = null;
+        processAddress.announced(newTarget);
         failures = 0;
         lost = false;
     }
@@ -82,9 +80,18 @@ final class Dial {
 
     /** Dials at once, unless an attempt is in progress or the next one is scheduled. */
     void begin() {
+        begin(null);
+    }
+
+    private void begin(@Nullable InetSocketAddress known) {
         if (pause == null && connecting == null && connection == null) {
-            dial(lastReached);
+            dial(known);
         }
+    }
+
+    /** Records that the established connection with the peer is lost. */
+    void disconnected() {
+        processAddress.disconnected();
     }
 
     /**
@@ -100,7 +107,7 @@ final class Dial {
         } else if (shortLives > SHORT_LIVES_FORGIVEN) {
             pauseAfter(shortLives - SHORT_LIVES_FORGIVEN);
         } else {
-            begin();
+            begin(processAddress.get());
         }
     }
 
@@ -125,8 +132,11 @@ final class Dial {
         }
     }
 
-    /** Resets the pauses, because the connection with the peer is established. */
-    void succeeded() {
+    /** Stops dialling and resets the pauses, because this connection with the peer is established. */
+    void succeeded(Connection established) {
+        InetSocketAddress dialled = connection == established ? lastDialled : null;
+        stop(established);
+        processAddress.connected(established.greetedHello().incarnation(), dialled);
         failures = 0;
         lost = false;
     }
@@ -135,9 +145,6 @@ final class Dial {
     void active(Connection reached) {
         connecting = null;
         connection = reached;
-        if (reached.channel().remoteAddress() instanceof InetSocketAddress address) {
-            lastReached = address;
-        }
     }
 
     /** Records that the attempt has reached its own socket, which means that no process listens there. */
@@ -154,7 +161,7 @@ final class Dial {
                 pauseFor(hub.options().rejectedRedial());
             } else if (hastyDials > 0 && ended.hello() == null) {
                 hastyDials--;
-                dial(lastReached);
+                dial(lastDialled);
             } else {
                 failed();
             }
@@ -166,10 +173,10 @@ final class Dial {
         if (to == null || hub.isClosing()) {
             return;
         }
-        if (!to.isUnresolved()) {
-            connect(to);
-        } else if (known != null) { // a lost connection does not wait for a name server
+        if (known != null) { // a lost connection does not wait for a name server
             connect(known);
+        } else if (!to.isUnresolved()) {
+            connect(to);
         } else {
             int mine = ++attempt;
             pause = hub.loop()
@@ -206,7 +213,7 @@ final class Dial {
 
     private void connect(InetSocketAddress to) {
         int mine = ++attempt;
-        lastDialled = to.getAddress();
+        lastDialled = to;
         ChannelFuture dialling = hub.connect(to, peer);
         Throwable atOnce = dialling.cause();
         if (atOnce != null) { // no socket, for example for lack of a descriptor; listeners would run on another thread
@@ -235,7 +242,9 @@ final class Dial {
     }
 
     private void refused() {
-        hub.refused(peer.id());
+        if (processAddress.isAt(lastDialled)) {
+            hub.refused(peer.id());
+        }
         if (failures >= REFUSALS_TO_EXPLAIN) {
             explainRefusals();
         }
@@ -255,7 +264,7 @@ final class Dial {
      */
     private void explainRefusals() {
         InetSocketAddress to = target;
-        if (to != null && lastDialled != null && lastDialled.isLoopbackAddress()) {
+        if (to != null && lastDialled != null && lastDialled.getAddress().isLoopbackAddress()) {
             hub.dialFailed(
                     peer.id(),
                     "nobody listens at " + to.getHostString() + ":" + to.getPort()

@@ -165,13 +165,20 @@ final class Hub {
     }
 
     void resolve(InetSocketAddress unresolved, Consumer<InetSocketAddress> onLoop) {
-        resolver.resolve(unresolved, resolved -> {
-            try {
-                loop.execute(() -> onLoop.accept(resolved));
-            } catch (RejectedExecutionException e) {
-                LOG.debug("{}: closed before {} was found", self, unresolved);
-            }
-        });
+        resolver.resolve(unresolved, resolved -> passOn(resolved, onLoop));
+    }
+
+    /** Greets a node at a resolved address, without establishing a connection. */
+    void probe(InetSocketAddress at, NodeId addressee, Consumer<Probe.Answer> onLoop) {
+        Probe.ask(this, dialer, at, addressee).thenAccept(answer -> passOn(answer, onLoop));
+    }
+
+    private <T> void passOn(T result, Consumer<T> onLoop) {
+        try {
+            loop.execute(() -> onLoop.accept(result));
+        } catch (RejectedExecutionException e) {
+            LOG.debug("{}: closed before {} arrived", self, result);
+        }
     }
 
     void dialFailed(NodeId peer, String cause) {
@@ -200,13 +207,14 @@ final class Hub {
                 }
             });
         } else {
-            DuplicateProbe.dial(this, dialer, at, found);
+            Probe.ask(this, dialer, at, self)
+                    .thenAccept(answer -> found.complete(answer.refusal().startsWith(refusalOfOwnId(self))));
         }
     }
 
     /**
      * Returns the text with which this node refuses a greeting in its own name. It is the same in every release,
-     * because {@link DuplicateProbe} looks for it.
+     * because {@link #findDuplicate} looks for it.
      */
     static String refusalOfOwnId(NodeId self) {
         return "the id " + self + " is this node's own";

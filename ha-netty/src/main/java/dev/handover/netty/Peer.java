@@ -112,8 +112,7 @@ final class Peer {
             }
         }
         standsSinceNanos = System.nanoTime();
-        dial.stop(connection);
-        dial.succeeded();
+        dial.succeeded(connection);
         connection.stand();
         hub.established(id, connection);
     }
@@ -123,6 +122,9 @@ final class Peer {
         long lived = System.nanoTime() - standsSinceNanos;
         boolean wasCurrent = current == connection;
         current = wasCurrent ? null : current;
+        if (wasCurrent) {
+            dial.disconnected();
+        }
         hub.lost(id, connection, reason);
         if (!wasCurrent || hub.isClosing()) {
             return;

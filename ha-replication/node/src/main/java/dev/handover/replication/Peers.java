@@ -105,7 +105,9 @@ final class Peers implements TransportListener {
     private final @Nullable SitePeers site;
     private final UUID incarnation = UUID.randomUUID();
     private final Map<NodeId, Hello> connected = new ConcurrentHashMap<>();
-    /** Nodes whose host has refused a connection since the last one. */
+    /** Known nodes that were connected and no longer are. */
+    private final Set<NodeId> gone = ConcurrentHashMap.newKeySet();
+    /** Nodes whose host has refused a connection since the last one was lost. */
     private final Set<NodeId> refusing = ConcurrentHashMap.newKeySet();
 
     private final Map<NodeId, InetSocketAddress> addresses = new HashMap<>();
@@ -130,7 +132,10 @@ final class Peers implements TransportListener {
         return connected.keySet().stream().sorted().toList();
     }
 
-    /** Returns whether the node's process has ended, because its host refuses connections. False if unknown. */
+    /**
+     * Returns whether the node's last connected process has ended, because its host refuses connections. False if
+     * unknown. Without an earlier connection, the address that refuses may be an outdated one.
+     */
     boolean hasEnded(NodeId peer) {
         return refusing.contains(peer) && !connected.containsKey(peer);
     }
@@ -172,6 +177,7 @@ final class Peers implements TransportListener {
                 .keySet()
                 .removeIf(peer -> !named.containsKey(peer) && !connected.containsKey(peer) && !node.countsOn(peer));
         addresses.putAll(named);
+        gone.removeIf(peer -> !addresses.containsKey(peer) && !voters.addresses().containsKey(peer));
         remembered.keySet().removeIf(peer -> !peer.equals(node.self()) && !addresses.containsKey(peer));
         node.loop().run(() -> node.loop().replicas().forEach(NodeLoop.Member::nodesChanged));
         if (node.idCheck().mayConnect(members)) {
@@ -365,6 +371,7 @@ final class Peers implements TransportListener {
             return;
         }
         connected.put(peer.node(), peer);
+        gone.remove(peer.node());
         refusing.remove(peer.node());
         rejections.remove(peer.node());
         node.loop().post(new News(News.CONNECTED, peer.node(), ""));
@@ -381,6 +388,7 @@ final class Peers implements TransportListener {
             return;
         }
         connected.remove(peer);
+        gone.add(peer);
         node.loop().post(new News(News.DISCONNECTED, peer, reason));
     }
 
@@ -389,7 +397,9 @@ final class Peers implements TransportListener {
         if (site != null && site.isOfOtherSite(peer)) {
             return;
         }
-        refusing.add(peer); // before the news, which lets others look
+        if (gone.contains(peer)) {
+            refusing.add(peer); // before the news, which lets others look
+        }
         node.loop().post(new News(News.REFUSED, peer, ""));
     }
 

@@ -25,7 +25,10 @@ public interface TransportListener {
     /** The connection is lost, and messages in transit may be lost. It follows every {@link #connected}. */
     void disconnected(NodeId peer, String reason);
 
-    /** The peer's host has refused a connection: no process listens at the address. */
+    /**
+     * The peer's host has refused a connection: no process listens at the address. If the peer has been connected, it
+     * must be the address at which that process has listened, because this counts as evidence of its end.
+     */
     void refused(NodeId peer);
 
     /** One of the two sides has refused the other's greeting. It is tried again with longer pauses. */

@@ -1,5 +1,6 @@
 package dev.handover.netty;
 
+import dev.handover.NodeId;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.transport.Hello;
 import io.netty.bootstrap.Bootstrap;
@@ -14,13 +15,15 @@ import io.netty.channel.ChannelOption;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Greets the process at an address in the name of this node, to find out whether that process uses the same id. A node
- * of any release refuses such a greeting with a reason of its own. Runs on the event loop.
+ * Finds out which process listens at an address. It sends a greeting, reads the answer and closes the connection. The
+ * handshake is never completed, so the other side, of any release, keeps its present connections. Runs on the event
+ * loop.
  */
-final class DuplicateProbe extends ChannelInboundHandlerAdapter implements FrameDecoder.Sink {
+final class Probe extends ChannelInboundHandlerAdapter implements FrameDecoder.Sink {
     private static final Logger LOG = Loggers.of(NettyTransport.class);
 
     /**
@@ -29,20 +32,35 @@ final class DuplicateProbe extends ChannelInboundHandlerAdapter implements Frame
      */
     private static final int MOST_CONNECT_MILLIS = 1500;
 
-    private final Hub hub;
-    private final CompletableFuture<Boolean> found;
+    /**
+     * The result of a probe.
+     *
+     * @param hello the greeting of the process; null if it has sent none
+     * @param refusal why the process has refused the greeting; empty if it has not
+     * @param dropped whether the connection was accepted and then closed without an answer
+     */
+    record Answer(@Nullable Hello hello, String refusal, boolean dropped) {
+        static final Answer NONE = new Answer(null, "", false);
+        static final Answer DROPPED = new Answer(null, "", true);
+    }
 
-    private DuplicateProbe(Hub hub, CompletableFuture<Boolean> found) {
+    private final Hub hub;
+    private final NodeId addressee;
+    private final CompletableFuture<Answer> answer = new CompletableFuture<>();
+
+    private Probe(Hub hub, NodeId addressee) {
         this.hub = hub;
-        this.found = found;
+        this.addressee = addressee;
     }
 
     /**
-     * Completes the future with whether that process uses the same id. The result is false if there is no answer within
-     * the time-out of a handshake.
+     * Greets the addressee at a resolved address.
+     *
+     * @return completes on any thread, with {@link Answer#NONE} if there is no connection or no answer within the
+     *     time-out of a handshake
      */
-    static void dial(Hub hub, Bootstrap dialer, InetSocketAddress at, CompletableFuture<Boolean> found) {
-        DuplicateProbe probe = new DuplicateProbe(hub, found);
+    static CompletableFuture<Answer> ask(Hub hub, Bootstrap dialer, InetSocketAddress at, NodeId addressee) {
+        Probe probe = new Probe(hub, addressee);
         int connectMillis = (int)
                 Math.min(MOST_CONNECT_MILLIS, hub.options().handshakeTimeout().toMillis());
         ChannelFuture dialling = dialer.clone()
@@ -59,41 +77,45 @@ final class DuplicateProbe extends ChannelInboundHandlerAdapter implements Frame
                 })
                 .connect(at);
         dialling.addListener((ChannelFutureListener) dialled -> {
-            if (!dialled.isSuccess()) {
+            if (dialled.isSuccess()) {
+                dialled.channel().closeFuture().addListener(closed -> probe.answer.complete(Answer.DROPPED));
+            } else {
                 LOG.debug("{}: no process answers at {}", hub.greeting().node(), at, dialled.cause());
-                found.complete(false);
+                probe.answer.complete(Answer.NONE);
             }
         });
-        dialling.channel().closeFuture().addListener(closed -> found.complete(false));
-        found.whenComplete((duplicate, failure) -> dialling.channel().close());
+        probe.answer.whenComplete((given, failure) -> dialling.channel().close());
+        return probe.answer;
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
         context.executor()
                 .schedule(
-                        () -> found.complete(false),
+                        () -> answer.complete(Answer.NONE),
                         hub.options().handshakeTimeout().toNanos(),
                         TimeUnit.NANOSECONDS);
-        Hello hello = hub.greeting();
         ByteBuf frame = context.alloc().directBuffer(512);
         frame.writeInt(0).writeByte(Wire.HELLO);
-        Greeting.encode(hello, hello.node(), frame);
+        Greeting.encode(hub.greeting(), addressee, frame);
         frame.setInt(0, frame.readableBytes() - Wire.LENGTH_BYTES);
         context.writeAndFlush(frame);
     }
 
     @Override
     public void frame(int type, ByteBuf body) throws WireFormatException {
-        found.complete(type == Wire.REFUSE
-                && new WireReader(body)
-                        .text("refuse.reason", Wire.MAX_TEXT_BYTES)
-                        .startsWith(Hub.refusalOfOwnId(hub.greeting().node())));
+        WireReader in = new WireReader(body);
+        answer.complete(
+                switch (type) {
+                    case Wire.HELLO -> new Answer(Greeting.decode(in).hello(), "", false);
+                    case Wire.REFUSE -> new Answer(null, in.text("refuse.reason", Wire.MAX_TEXT_BYTES), false);
+                    default -> Answer.NONE;
+                });
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
         LOG.debug("{}: the process at {} gives no answer", hub.greeting().node(), context.channel(), failure);
-        found.complete(false);
+        answer.complete(Answer.DROPPED);
     }
 }

@@ -1,0 +1,143 @@
+package dev.handover.netty;
+
+import dev.handover.NodeId;
+import dev.handover.replication.transport.Hello;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.net.InetSocketAddress;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The address at which the last connected process of a peer listens. Only a refusal at this address shows that the
+ * process has ended. The peer's name can still lead to the address of an earlier process, because settings,
+ * registrations and name servers change later than the process moves.
+ *
+ * <p>A dialled connection proves the address. If the peer has dialled, a {@link Probe} checks the peer's announced
+ * address, and is repeated until that process answers. Confined to the event loop.
+ */
+final class ProcessAddress {
+    private final Hub hub;
+    private final NodeId peer;
+
+    /** The incarnation of the last connected process; null if none was connected. */
+    private @Nullable UUID process;
+    /** Null if unknown. While the first probe is in progress, it is the address of that probe. */
+    private @Nullable InetSocketAddress address;
+
+    private boolean proven;
+    private boolean connected;
+    private @Nullable InetSocketAddress announced;
+    private int failures;
+    /** Number of the present check. It grows when a check is abandoned, so that its outcome is ignored. */
+    private int check;
+
+    private @Nullable ScheduledFuture<?> pause;
+
+    ProcessAddress(Hub hub, NodeId peer) {
+        this.hub = hub;
+        this.peer = peer;
+    }
+
+    /** Returns the resolved address; null if it is unknown. */
+    @Nullable
+    InetSocketAddress get() {
+        return address;
+    }
+
+    /** Returns whether a refusal at this address concerns the last connected process, or none was connected. */
+    boolean isAt(@Nullable InetSocketAddress refusing) {
+        return process == null || address != null && address.equals(refusing);
+    }
+
+    /** Sets the address that the peer announces; null if there is none. */
+    void announced(@Nullable InetSocketAddress target) {
+        announced = target;
+        beginCheck();
+    }
+
+    /**
+     * Records an established connection.
+     *
+     * @param dialled the address that this node has dialled; null if the peer has dialled
+     */
+    void connected(UUID incarnation, @Nullable InetSocketAddress dialled) {
+        if (dialled != null || !incarnation.equals(process)) {
+            process = incarnation;
+            address = dialled;
+            proven = dialled != null;
+            failures = 0;
+        }
+        connected = true;
+        beginCheck();
+    }
+
+    /** Ends the checks, because the connection is lost. */
+    void disconnected() {
+        connected = false;
+        abandonCheck();
+    }
+
+    private void abandonCheck() {
+        check++;
+        if (pause != null) {
+            pause.cancel(false);
+            pause = null;
+        }
+    }
+
+    private void beginCheck() {
+        abandonCheck();
+        InetSocketAddress target = announced;
+        if (proven || !connected || hub.isClosing()) {
+            return;
+        }
+        address = null;
+        int mine = check;
+        if (target != null && target.isUnresolved()) {
+            hub.resolve(target, resolved -> probe(mine, resolved));
+        } else if (target != null) {
+            probe(mine, target);
+        }
+    }
+
+    private void probe(int mine, InetSocketAddress at) {
+        if (check != mine) {
+            return;
+        }
+        if (at.isUnresolved()) {
+            answered(mine, at, Probe.Answer.NONE);
+            return;
+        }
+        if (failures == 0) {
+            address = at; // a process that ends within this round trip is recognised, too
+        }
+        hub.probe(at, peer, answer -> answered(mine, at, answer));
+    }
+
+    private void answered(int mine, InetSocketAddress at, Probe.Answer answer) {
+        if (check != mine) {
+            return;
+        }
+        Hello hello = answer.hello();
+        if (hello != null && hello.incarnation().equals(process)) {
+            address = at;
+            proven = true;
+            return;
+        }
+        if (!answer.dropped()) { // a process that is closing drops new connections
+            address = null;
+            hub.dialFailed(
+                    peer,
+                    "it is connected, but does not answer at " + at + ". Until it does, only time-outs detect its end."
+                            + " If this lasts, correct its address in the voters setting or the name server, or have it"
+                            + " advertise one that this host reaches");
+        }
+        failures++;
+        Options options = hub.options();
+        long nanos = Math.min(
+                options.maxRedial().toNanos() * failures,
+                options.silenceTimeout().toNanos());
+        pause = hub.loop().schedule(this::beginCheck, nanos, TimeUnit.NANOSECONDS);
+    }
+}
