@@ -80,7 +80,7 @@ public final class Witness {
             transport.tls(tls);
         }
         VoterStore store =
-                VoterStore.open(options.node(), options.voters(), options.directory(), options.foundsAnyway());
+                VoterStore.prepare(options.node(), options.voters(), options.directory(), options.foundsAnyway());
         return HaNode.builder(options.node())
                 .configurationStore(store)
                 .transport(transport.build())

@@ -218,7 +218,7 @@ class ConnectionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldDisconnectAPeerThatIsNoLongerNamedAndConnectAgainWhenItIs(boolean epoll) throws Exception {
+    void shouldDisconnectAPeerThatIsNoLongerNamedAndAcceptItWhenItDialsAgain(boolean epoll) throws Exception {
         try (Node a = Node.start("a", epoll, 0, s -> s.rejectedRedial(Duration.ofMillis(20)));
                 Node b = Node.start("b", epoll, 0, s -> s.rejectedRedial(Duration.ofMillis(20)))) {
             a.dial(b);
@@ -228,9 +228,7 @@ class ConnectionTest {
             a.dial();
             a.await("disconnected", b.id);
             b.await("disconnected", a.id);
-            assertThat(b.await("rejected", a.id, 2).detail()).contains("not to be connected with b any more");
-            assertThat(a.send(b, new Goodbye(1))).isFalse();
-            a.dial(b);
+            assertThat(b.await("rejected", a.id).detail()).contains("not to be connected with b any more");
             a.await("connected", b.id, 2);
             b.await("connected", a.id, 2);
         }

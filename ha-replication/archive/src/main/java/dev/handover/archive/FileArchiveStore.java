@@ -2,6 +2,7 @@ package dev.handover.archive;
 
 import dev.handover.io.IoErrors;
 import dev.handover.io.internal.FileSystemRules;
+import dev.handover.logging.Loggers;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,15 +22,21 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * An archive in a directory, such as a mounted network volume. Each object is a file. It is written under another name,
  * synced, and then renamed, so that a crash or a full disk leaves no partial object. Several nodes may use the same
- * directory.
+ * directory. Lists leave out hidden files, {@code lost+found}, and foreign directories that cannot be read.
  */
 public final class FileArchiveStore implements ArchiveStore {
+    private static final Logger LOG = Loggers.of(FileArchiveStore.class);
     private static final String INCOMING = ".incoming";
+    /** The folders below that of a group, see {@link ArchiveName}. */
+    private static final Pattern OWN_FOLDER = Pattern.compile("[^/]+/[0-9a-f-]{36}/((snapshot|log|manifest)/)?");
+
     private static final int PAGE = 10_000;
     private static final Duration ABANDONED = Duration.ofDays(1);
 
@@ -191,7 +198,8 @@ public final class FileArchiveStore implements ArchiveStore {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(incoming)) {
             for (Path file : files) {
                 try {
-                    if (Files.getLastModifiedTime(file).toInstant().isBefore(before)) {
+                    if (Files.isRegularFile(file)
+                            && Files.getLastModifiedTime(file).toInstant().isBefore(before)) {
                         FileSystemRules.current().deleteIfExists(file);
                     }
                 } catch (NoSuchFileException e) {
@@ -230,7 +238,7 @@ public final class FileArchiveStore implements ArchiveStore {
                 continue;
             }
             if (isFolder) {
-                if (collect(name, prefix, after, items)) {
+                if (!isForeign(name, prefix) && collect(name, prefix, after, items)) {
                     return true;
                 }
             } else {
@@ -238,6 +246,11 @@ public final class FileArchiveStore implements ArchiveStore {
                     items.add(new Item(name, Files.size(root.resolve(name))));
                 } catch (NoSuchFileException e) {
                     continue; // deleted meanwhile
+                } catch (FileSystemException e) {
+                    if (!Files.isSymbolicLink(root.resolve(name)) || prefix.startsWith(name)) {
+                        throw e;
+                    }
+                    continue; // objects are never links
                 }
                 if (items.size() == PAGE) {
                     return true;
@@ -245,6 +258,25 @@ public final class FileArchiveStore implements ArchiveStore {
             }
         }
         return false;
+    }
+
+    /**
+     * Returns whether a list skips this folder, because it is a link or cannot be read. A folder that the caller has
+     * named, or that belongs to a history, is never skipped: its objects must not look as if they were missing.
+     */
+    private boolean isForeign(String folder, String prefix) {
+        if (prefix.startsWith(folder) || OWN_FOLDER.matcher(folder).matches()) {
+            return false;
+        }
+        Path path = root.resolve(folder);
+        boolean mayBeGroup = root.equals(path.getParent());
+        if (Files.isReadable(path) && Files.isExecutable(path)) {
+            return !mayBeGroup && Files.isSymbolicLink(path);
+        }
+        if (mayBeGroup) {
+            LOG.warn("{} is not listed, because user {} cannot read it", path, System.getProperty("user.name"));
+        }
+        return true;
     }
 
     /**
@@ -256,7 +288,7 @@ public final class FileArchiveStore implements ArchiveStore {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(root.resolve(folder))) {
             for (Path file : files) {
                 String name = file.getFileName().toString();
-                if (!folder.isEmpty() || !isInternal(name)) {
+                if (!ForeignFiles.isOfSystem(file)) {
                     names.add(Files.isDirectory(file) ? name + "/" : name);
                 }
             }

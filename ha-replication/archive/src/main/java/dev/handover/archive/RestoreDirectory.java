@@ -21,8 +21,9 @@ import java.util.stream.Stream;
  */
 final class RestoreDirectory implements Closeable {
     private static final String LOCK = "lock";
+    private static final String LOG = "log";
     /** Files of a replica that has no data yet. */
-    private static final Set<String> PARTS = Set.of("lock", "log", "new");
+    private static final Set<String> PARTS = Set.of(LOCK, LOG, "new");
 
     private final Path target;
     private final Path temporary;
@@ -72,11 +73,17 @@ final class RestoreDirectory implements Closeable {
         }
     }
 
-    /** Returns whether a replica was started there, but was refused before it had any data. */
+    /** Returns whether the directory is empty, or a replica was started there but refused before it had any data. */
     private static boolean isUnused(Path target) {
         try (Stream<Path> found = Files.list(target)) {
-            if (!found.allMatch(one -> PARTS.contains(one.getFileName().toString()))) {
-                return false;
+            List<String> names = found.filter(one -> !ForeignFiles.isOfSystem(one))
+                    .map(one -> one.getFileName().toString())
+                    .toList();
+            if (!PARTS.containsAll(names) || !Files.getFileStore(target).equals(Files.getFileStore(parent(target)))) {
+                return false; // a log cannot be renamed to another volume
+            }
+            if (names.isEmpty()) {
+                return true;
             }
         } catch (IOException e) {
             return false; // an unknown file is never deleted
@@ -101,9 +108,19 @@ final class RestoreDirectory implements Closeable {
     /** Moves the directory to its final name, durably. */
     void complete() throws IOException, RestoreRefusedException {
         checkAbsent(target);
-        delete(target);
-        FileSystemRules.current().rename(group, target);
-        FileSystemRules.current().syncDirectory(Objects.requireNonNull(target.getParent(), "data directory"));
+        if (Files.exists(target)) { // it stays, because it may have files of the system
+            delete(target.resolve("new"));
+            delete(target.resolve(LOG));
+            FileSystemRules.current().rename(group.resolve(LOG), target.resolve(LOG));
+            FileSystemRules.current().syncDirectory(target);
+        } else {
+            FileSystemRules.current().rename(group, target);
+        }
+        FileSystemRules.current().syncDirectory(parent(target));
+    }
+
+    private static Path parent(Path target) {
+        return Objects.requireNonNull(target.toAbsolutePath().getParent(), "data directory");
     }
 
     private static void delete(Path directory) throws IOException {

@@ -19,6 +19,7 @@ import dev.handover.replication.storage.JournalReader;
 import dev.handover.replication.storage.Journals;
 import dev.handover.replication.storage.SegmentedLog;
 import dev.handover.replication.storage.StorageOptions;
+import dev.handover.replication.storage.StoredGroups;
 import dev.handover.replication.transport.Transport;
 import dev.handover.replication.voters.VoterStore;
 import dev.handover.replication.voters.Voters;
@@ -528,8 +529,8 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
          *
          * @throws IllegalArgumentException if a setting is missing or invalid; the message names the value and the
          *     remedy
-         * @throws UncheckedIOException if the transport cannot listen, the data directory cannot hold logs, or another
-         *     process uses it; the message names the remedy
+         * @throws UncheckedIOException if the transport cannot listen, or the data directory cannot hold logs, belongs
+         *     to another node or is used by another process. The message names the remedy, and no file has changed
          */
         public HaNode start() {
             ConfigurationStore own = null; // this node's part of a store that other nodes may continue to use
@@ -557,7 +558,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
             }
             Path directory = required("dataDirectory", dataDirectory);
             try {
-                return VoterStore.open(node, nodes, directory, false);
+                return VoterStore.prepare(node, nodes, directory, false);
             } catch (IOException e) {
                 throw new UncheckedIOException(
                         "node " + node + " cannot open the voter's file in " + directory + ": " + IoErrors.reason(e),
@@ -581,6 +582,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
             if (logStores == null) {
                 try {
                     together.checkDirectory();
+                    StoredGroups.checkOwner(directory, node);
                 } catch (IOException e) {
                     throw new UncheckedIOException(
                             "node " + node + " cannot start with this data directory: " + IoErrors.reason(e), e);

@@ -177,7 +177,8 @@ final class Peers implements TransportListener {
                 .keySet()
                 .removeIf(peer -> !named.containsKey(peer) && !connected.containsKey(peer) && !node.countsOn(peer));
         addresses.putAll(named);
-        gone.removeIf(peer -> !addresses.containsKey(peer) && !voters.addresses().containsKey(peer));
+        gone.removeIf(
+                peer -> !addresses.containsKey(peer) && !voters.addresses().containsKey(peer));
         remembered.keySet().removeIf(peer -> !peer.equals(node.self()) && !addresses.containsKey(peer));
         node.loop().run(() -> node.loop().replicas().forEach(NodeLoop.Member::nodesChanged));
         if (node.idCheck().mayConnect(members)) {
@@ -231,8 +232,9 @@ final class Peers implements TransportListener {
         voters.leave();
     }
 
-    /** Begins to connect to the voters, through which the other nodes are found. */
+    /** Starts this node's voter, and begins to connect to the others, through which all nodes are found. */
     synchronized void start() {
+        voters.start();
         if (!voters.addresses().isEmpty() || site != null) {
             connect();
         }

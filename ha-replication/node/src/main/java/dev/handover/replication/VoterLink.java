@@ -2,10 +2,13 @@ package dev.handover.replication;
 
 import dev.handover.NodeId;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.io.IoErrors;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.transport.Transport;
 import dev.handover.replication.voters.TransportLink;
 import dev.handover.replication.voters.VoterStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.TreeMap;
@@ -16,10 +19,12 @@ import org.jspecify.annotations.Nullable;
  * does nothing. Any thread.
  */
 final class VoterLink {
+    private final NodeId node;
     private final @Nullable VoterStore store;
     private final Map<NodeId, InetSocketAddress> addresses = new TreeMap<>();
 
     VoterLink(ConfigurationStore configurationStore, NodeId node, Transport transport) {
+        this.node = node;
         store = configurationStore instanceof VoterStore voters ? voters : null;
         if (store != null) {
             addresses.putAll(store.addresses());
@@ -31,6 +36,18 @@ final class VoterLink {
     /** Returns the addresses of the voters. The transport always connects to them. */
     Map<NodeId, InetSocketAddress> addresses() {
         return addresses;
+    }
+
+    /** Lets the voter of this node open its file. */
+    void start() {
+        if (store != null) {
+            try {
+                store.start();
+            } catch (IOException e) {
+                throw new UncheckedIOException(
+                        "node " + node + " cannot open the voter's file: " + IoErrors.reason(e), e);
+            }
+        }
     }
 
     void connected(NodeId peer) {

@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /** Checks at the start of a node that its data directory can hold logs, and says what is wrong with it if not. */
 final class DataDirectory {
@@ -46,16 +45,25 @@ final class DataDirectory {
         } catch (IOException e) {
             throw unusable("it cannot be created", e);
         }
-        List<Path> below;
-        try (Stream<Path> all = Files.list(real)) {
-            below = all.filter(Files::isDirectory).toList();
+        List<Path> groups;
+        try {
+            groups = StoredGroups.list(real);
         } catch (IOException e) {
             throw unusable("it cannot be read", e);
         }
-        for (Path group : below) {
-            DirectoryLock.checkFreeOfOthers(group);
+        for (Path group : groups) {
+            checkFree(group);
         }
-        probe(real, below.isEmpty());
+        checkFree(real.resolve(Journals.DIRECTORY));
+        probe(real, groups.isEmpty() && !Files.isDirectory(VoterFile.directoryIn(real)));
+    }
+
+    /** Skips a lock that this user cannot read. It is another program's, or opening the log reports it. */
+    private static void checkFree(Path directory) throws IOException {
+        Path lock = directory.resolve(DirectoryLock.FILE);
+        if (Files.isRegularFile(lock) && Files.isReadable(lock)) {
+            DirectoryLock.checkFreeOfOthers(directory.toRealPath());
+        }
     }
 
     /**

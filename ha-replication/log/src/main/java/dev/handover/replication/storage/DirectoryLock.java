@@ -54,6 +54,11 @@ final class DirectoryLock implements Closeable {
         }
     }
 
+    /** Returns whether this process has the lock of a directory, given by its real path. */
+    static boolean isHeldHere(Path directory) {
+        return HELD_HERE.contains(directory);
+    }
+
     /** Refuses a directory that another process has open. Changes nothing; leaves no lock behind. */
     static void checkFreeOfOthers(Path directory) throws IOException {
         // Without this, another thread could take the lock meanwhile, and lose it when the descriptor is closed here.

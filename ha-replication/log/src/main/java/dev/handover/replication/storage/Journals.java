@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class Journals implements Closeable {
     static final String DIRECTORY = "_journal";
     private static final String SUFFIX = ".journal";
+    private static final Pattern NAME = Pattern.compile("[0-9a-f-]{36}" + Pattern.quote(SUFFIX));
     private static final ByteBuffer ZEROS = Block.memory(256 << 10).asReadOnlyBuffer();
 
     private final Disk disk;
@@ -154,7 +156,7 @@ public final class Journals implements Closeable {
         Set<Path> needed = new HashSet<>();
         for (Path group : children(dataDirectory)) {
             Path log = new LogDirectory(disk, group).log();
-            if (Files.exists(log.resolve(StateFile.FILE))) {
+            if (Files.isRegularFile(log.resolve(StateFile.FILE))) {
                 UUID journal;
                 try {
                     journal = StateFile.read(disk, log).journal();
@@ -168,7 +170,7 @@ public final class Journals implements Closeable {
             }
         }
         for (Path path : children(directory)) {
-            if (path.getFileName().toString().endsWith(SUFFIX) && !needed.contains(path)) {
+            if (NAME.matcher(path.getFileName().toString()).matches() && !needed.contains(path)) {
                 disk.delete(path);
             }
         }

@@ -3,10 +3,12 @@ package dev.handover.replication.storage;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.io.internal.FileSystemRules;
+import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * A log as it was found in its directory, locked and verified, before anything is written to it.
@@ -26,6 +28,8 @@ record LoadedLog(
         SnapshotChoice choice,
         LogPresence presence,
         @Nullable String damage) {
+    private static final Logger LOG = Loggers.of(LoadedLog.class);
+
     /** Starts to use a log that was loaded. */
     @FunctionalInterface
     interface Start<T> {
@@ -55,10 +59,11 @@ record LoadedLog(
             FileSystemRules.current().checkName(parent, group.value());
         }
         Path real = LogDirectory.create(disk, directory);
+        LogDirectory home = new LogDirectory(disk, real);
+        checkBeforeLocking(home, group, node);
         Resources resources = new Resources();
         try {
             DirectoryLock lock = resources.add(DirectoryLock.acquire(real));
-            LogDirectory home = new LogDirectory(disk, real);
             if (!Files.exists(home.log())) {
                 home.createLog(group, node, options);
             }
@@ -83,6 +88,16 @@ record LoadedLog(
         } catch (IOException | RuntimeException | Error e) {
             resources.closeAfter(e);
             throw e;
+        }
+    }
+
+    /** Refuses a log of another group, node or release before the lock, which writes to its file, is taken. */
+    private static void checkBeforeLocking(LogDirectory home, GroupId group, NodeId node) throws IOException {
+        try {
+            LogIdentity.read(home.disk(), home.log()).check(home.directory(), group, node);
+            StateFile.read(home.disk(), home.log());
+        } catch (DamagedLogException e) {
+            LOG.debug("{} is missing or damaged, which is handled under the lock", home.log(), e);
         }
     }
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -145,13 +146,25 @@ final class LogDirectory {
         }
     }
 
+    /** Deletes the files of a log. A directory that is not empty stays, because other programs may have filled it. */
     private void clear(Path fresh) throws IOException {
         List<Path> files;
         try (Stream<Path> all = Files.list(fresh)) {
             files = all.collect(Collectors.toList());
         }
         for (Path file : files) {
-            disk.delete(file);
+            if (!Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS) || isEmpty(file)) {
+                disk.delete(file);
+            }
+        }
+    }
+
+    private static boolean isEmpty(Path directory) throws IOException {
+        if (!Files.isReadable(directory)) {
+            return false;
+        }
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.findAny().isEmpty();
         }
     }
 }

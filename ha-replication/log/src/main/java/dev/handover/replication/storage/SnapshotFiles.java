@@ -92,9 +92,11 @@ final class SnapshotFiles implements SnapshotStore {
         return this;
     }
 
+    /** Returns the files with these endings. Hidden ones, such as a volume's {@code .snapshot}, are foreign. */
     private List<Path> named(String... endings) throws IOException {
         try (Stream<Path> all = Files.list(directory)) {
             return all.filter(path -> Stream.of(endings).anyMatch(path.toString()::endsWith))
+                    .filter(path -> !path.getFileName().toString().startsWith(".") && !Files.isDirectory(path))
                     .sorted()
                     .toList();
         }

@@ -48,6 +48,10 @@ import org.slf4j.Logger;
  */
 public final class VoterFile implements Closeable {
     private static final Logger LOG = Loggers.of(VoterFile.class);
+    /** Directory of the file in the data directory of its node. Names of groups cannot begin with an underscore. */
+    static final String DIRECTORY = "_voter";
+
+    private static final String LOCK = "voter-lock";
     private static final int MAGIC = 0x4841766f;
     private static final Pattern NAME = Pattern.compile("registers-(\\d{1,18})");
     private static final int FRAME = 16;
@@ -82,11 +86,59 @@ public final class VoterFile implements Closeable {
         return Files.isDirectory(directory) && newest(directory) > 0;
     }
 
+    /** Returns the directory of the voter's file of a node with this data directory. */
+    public static Path directoryIn(Path dataDirectory) {
+        return dataDirectory.resolve(DIRECTORY);
+    }
+
+    /**
+     * Checks that {@link #open} would accept the file, if there is one. Changes nothing.
+     *
+     * @throws IOException if another process uses the file, or it was written by another node or a later release
+     */
+    public static void check(Path directory, NodeId node) throws IOException {
+        if (Files.exists(directory.resolve(LOCK))) {
+            lock(directory).close();
+        }
+        String owner = owner(directory);
+        if (owner != null) {
+            checkOwner(directory, owner, node);
+        }
+    }
+
+    /** Returns the node that has written the file; null if there is no file, or its header is damaged. */
+    static @Nullable String owner(Path directory) throws IOException {
+        if (!exists(directory)) {
+            return null;
+        }
+        Path path = directory.resolve(name(newest(directory)));
+        try (Disk.ReadableFile reading = Disk.REAL.openToRead(path)) {
+            Header header = Header.read(reading, path);
+            return header == null ? null : header.node();
+        }
+    }
+
+    static void checkOwner(Path place, String owner, NodeId node) throws IOException {
+        if (!node.value().equals(owner)) {
+            throw new IOException(place + " belongs to node " + owner + ", not to node " + node
+                    + "; correct the node id, or give this node its own data directory. Nothing was changed");
+        }
+    }
+
+    private static ProcessLock lock(Path directory) throws IOException {
+        ProcessLock lock = ProcessLock.tryAcquire(directory, LOCK);
+        if (lock == null) {
+            throw new IOException(
+                    "another process uses " + directory + "; stop it, or give this node a directory of its own");
+        }
+        return lock;
+    }
+
     /**
      * Opens the file of a voter, or creates one with a new voter.
      *
      * @param directory is created if it is missing
-     * @throws IOException if another process has the directory, or it cannot be read or written
+     * @throws IOException in the cases of {@link #check}, or if the directory cannot be read or written
      */
     public static VoterFile open(Path directory, NodeId node) throws IOException {
         return open(Disk.REAL, directory, node, SMALLEST_HALF_BYTES);
@@ -94,11 +146,7 @@ public final class VoterFile implements Closeable {
 
     static VoterFile open(Disk disk, Path directory, NodeId node, long smallestHalf) throws IOException {
         Files.createDirectories(directory);
-        ProcessLock lock = ProcessLock.tryAcquire(directory, "voter-lock");
-        if (lock == null) {
-            throw new IOException(
-                    "another process uses " + directory + "; stop it, or give this node a directory of its own");
-        }
+        ProcessLock lock = lock(directory);
         VoterFile opened = null;
         try {
             long newest = newest(directory);
@@ -278,27 +326,42 @@ public final class VoterFile implements Closeable {
 
     // ---- reading
 
-    /** Returns null if the file is damaged, or another node's. */
+    /**
+     * Returns null if the file is damaged.
+     *
+     * @throws IOException if it was written by another node or a later release
+     */
     static @Nullable VoterState read(Disk disk, Path path, NodeId node) throws IOException {
         try (Disk.ReadableFile reading = disk.openToRead(path)) {
-            ByteBuffer header = header(reading, 0);
-            if (header == null) {
-                header = header(reading, Block.SIZE);
-            }
+            Header header = Header.read(reading, path);
             if (header == null) {
                 return null;
             }
-            Block.checkVersion(header, path);
-            VoterState state = new VoterState(new UUID(header.getLong(), header.getLong()));
-            header.getLong(); // the number, which is also in the name
-            long half = header.getLong();
-            byte[] name = new byte[header.getInt()];
-            header.get(name);
-            if (!node.value().equals(new String(name, StandardCharsets.US_ASCII))) {
-                return null;
-            }
+            checkOwner(path, header.node(), node);
+            VoterState state = new VoterState(header.voter());
+            long half = header.half();
             List<Half> halves = List.of(half(reading, HEADERS, half), half(reading, HEADERS + half, half));
             return replay(halves, state) ? state : null;
+        }
+    }
+
+    private record Header(UUID voter, long half, String node) {
+        /** Returns null if both pages are damaged. */
+        static @Nullable Header read(Disk.ReadableFile reading, Path path) throws IOException {
+            ByteBuffer page = header(reading, 0);
+            if (page == null) {
+                page = header(reading, Block.SIZE);
+            }
+            if (page == null) {
+                return null;
+            }
+            Block.checkVersion(page, path);
+            UUID voter = new UUID(page.getLong(), page.getLong());
+            page.getLong(); // the number, which is also in the name
+            long half = page.getLong();
+            byte[] name = new byte[page.getInt()];
+            page.get(name);
+            return new Header(voter, half, new String(name, StandardCharsets.US_ASCII));
         }
     }
 

@@ -37,6 +37,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,8 +59,6 @@ public final class VoterStore implements ConfigurationStore {
     private static final long REPEATED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long LEAVE_MILLIS = 200;
-    /** Directory of the voter's file in that of the node. Names of groups cannot begin with an underscore. */
-    private static final String DIRECTORY = "_voter";
 
     private final NodeId self;
     private final Voters setting;
@@ -70,6 +69,7 @@ public final class VoterStore implements ConfigurationStore {
     private final VoterWatch watch;
     private final VoterClocks clocks;
     private final @Nullable VoterThread voter;
+    private final AtomicBoolean started = new AtomicBoolean();
     private volatile RegisterLink link = (to, message) -> {};
 
     /**
@@ -82,6 +82,7 @@ public final class VoterStore implements ConfigurationStore {
      */
     public VoterStore(NodeId self, Voters setting, Path directory, boolean fresh) throws IOException {
         this(self, setting, fresh, directory);
+        start();
     }
 
     private VoterStore(NodeId self, Voters setting, boolean fresh, @Nullable Path directory) throws IOException {
@@ -98,10 +99,23 @@ public final class VoterStore implements ConfigurationStore {
                 ? new VoterThread(self, voters, fresh, directory, this::send, this::propose, this::confirm)
                 : null;
         client.start();
-        if (voter != null) {
-            voter.start();
-        }
         client.run(() -> members.connected(self));
+    }
+
+    /**
+     * Opens the voter's file and begins to vote, if this node is a voter. Further calls have no effect.
+     *
+     * @throws IOException if the voter's file cannot be opened; the store is then closed
+     */
+    public void start() throws IOException {
+        if (voter != null && started.compareAndSet(false, true)) {
+            try {
+                voter.open();
+            } catch (IOException | RuntimeException e) {
+                close();
+                throw e;
+            }
+        }
     }
 
     /**
@@ -114,11 +128,24 @@ public final class VoterStore implements ConfigurationStore {
      */
     public static VoterStore open(NodeId self, Voters setting, Path dataDirectory, boolean foundsAnyway)
             throws IOException {
+        VoterStore store = prepare(self, setting, dataDirectory, foundsAnyway);
+        store.start();
+        return store;
+    }
+
+    /**
+     * Returns the store that {@link #open} would, but changes nothing on disk and does not vote before {@link #start}.
+     * A node starts it when no other check can refuse the node's start.
+     *
+     * @throws IOException if the voter's file is in use, or was written by another node or a later release
+     */
+    public static VoterStore prepare(NodeId self, Voters setting, Path dataDirectory, boolean foundsAnyway)
+            throws IOException {
         return new VoterStore(
                 self,
                 setting,
-                dataDirectory.resolve(DIRECTORY),
-                foundsAnyway || !StoredGroups.haveHistory(dataDirectory));
+                foundsAnyway || !StoredGroups.haveHistory(dataDirectory),
+                VoterFile.directoryIn(dataDirectory));
     }
 
     /**

@@ -33,16 +33,19 @@ final class VoterThread extends TurnThread {
     private final NodeId self;
     private final List<NodeId> setting;
     private final boolean fresh;
-    private final VoterFile file;
+    private final Path directory;
     private final BiConsumer<NodeId, RegisterMessage> send;
     private final Consumer<VoterList> propose;
     private final Consumer<String> confirm;
     private final MemberBoard board = new MemberBoard();
     private final Set<NodeId> connected = new HashSet<>();
+    private VoterFile file;
     private VotingNode voter;
     private long tickedNanos = System.nanoTime();
     private boolean silent;
 
+    /** Checks the voter's file, but changes nothing. Tasks wait until {@link #open}. */
+    @SuppressWarnings("NullAway.Init") // open sets the missing fields before the thread starts
     VoterThread(
             NodeId self,
             List<NodeId> setting,
@@ -59,10 +62,17 @@ final class VoterThread extends TurnThread {
         this.send = send;
         this.propose = propose;
         this.confirm = confirm;
+        this.directory = directory;
+        VoterFile.check(directory, self);
+    }
+
+    /** Opens or creates the voter's file, and starts the thread. */
+    void open() throws IOException {
         file = VoterFile.open(directory, self);
         voter = begin();
         voter.connected(self);
         connected.add(self);
+        start();
     }
 
     private VotingNode begin() {

@@ -276,8 +276,14 @@ class VoterFileTest {
                     .hasMessageContaining(directory.toString());
             write(file, saved("r/one", 1));
         }
-        try (VoterFile file = VoterFile.open(Disk.REAL, directory, NodeId.of("b"), HALF)) {
-            assertThat(file.state().register("r/one")).isEqualTo(Register.NONE);
+        Path path = file();
+        assertThatThrownBy(() -> VoterFile.check(directory, NodeId.of("b")))
+                .hasMessageContaining("belongs to node a, not to node b");
+        assertThatThrownBy(() -> VoterFile.open(Disk.REAL, directory, NodeId.of("b"), HALF))
+                .hasMessageContaining("belongs to node a, not to node b");
+        assertThat(file()).isEqualTo(path);
+        try (VoterFile file = VoterFile.open(Disk.REAL, directory, NODE, HALF)) {
+            assertThat(file.state().register("r/one").version()).isEqualTo(1);
         }
     }
 }
