@@ -10,9 +10,11 @@ import java.util.OptionalLong;
  *
  * <p>Six hours cannot tell a trend from the rising part of a daily cycle. They count only if the disk would be full
  * before the cycle ends. Growth through more than a whole day counts for a week ahead, because new logs also grow
- * until their first compaction. Growth over five days counts for a month.
+ * until their first compaction. Growth over five days counts for a month. Half an hour of growth counts for two
+ * hours.
  */
 final class DiskTrend {
+    private static final int SOON = 2;
     private static final int DAY = 24;
     private static final int WEEK = 7 * DAY;
     private static final int MONTH = 30 * DAY;
@@ -23,6 +25,7 @@ final class DiskTrend {
     /** The free space with a negative sign, so that it rises as the disk fills. */
     private final Floors used = new Floors(Duration.ofHours(1), 8 * DAY);
 
+    private final Floors usedLately = new Floors(Duration.ofMinutes(5), 7);
     private final Floors free = new Floors(Duration.ofHours(1), 2);
 
     /** @param reserveBytes free space at which the disk counts as full */
@@ -32,9 +35,10 @@ final class DiskTrend {
         this.reserveBytes = reserveBytes;
     }
 
-    /** Adds a sample and returns the risk. Its text changes once an hour, and when space was freed. */
+    /** Adds a sample and returns the risk. Its text changes once an hour, unless the disk fills quickly or space was freed. */
     Optional<Risk> sample(long millis, long freeBytes) {
         used.add(millis, -freeBytes);
+        usedLately.add(millis, -freeBytes);
         free.add(millis, freeBytes);
         if (freeBytes <= reserveBytes) {
             return Optional.of(risk(
@@ -43,6 +47,17 @@ final class DiskTrend {
                             + ". As a leader, the node refuses commands when its log needs another file",
                     "free space"));
         }
+        return quickly(freeBytes).or(() -> slowly(freeBytes));
+    }
+
+    private Optional<Risk> quickly(long freeBytes) {
+        double room = Math.max(0, coarse(freeBytes) - reserveBytes);
+        return Growth.steady(usedLately.rises(1, 7), 6)
+                .filter(growth -> room / growth.slow() <= SOON)
+                .map(growth -> filling(growth, room));
+    }
+
+    private Optional<Risk> slowly(long freeBytes) {
         long most = Math.max(-used.ago(1).orElse(-freeBytes), coarse(freeBytes));
         // The disk is full when the peaks reach the reserve. A swing in only one of two hours was a step.
         double room = Math.max(0, most - Math.min(swing(1), swing(2)) - reserveBytes);
@@ -50,12 +65,16 @@ final class DiskTrend {
                 .filter(growth -> room / growth.slow() <= DAY)
                 .or(() -> Growth.steady(used.rises(4, 8), 7).filter(growth -> room / growth.slow() <= WEEK))
                 .or(() -> Growth.onTheWhole(used.rises(DAY, 8), 4).filter(growth -> growth.hoursFor(room) <= MONTH))
-                .map(growth -> risk(
-                        growth.hoursFor(room) <= WEEK ? Risk.Severity.CRITICAL : Risk.Severity.WARNING,
-                        "the disk is full in " + growth.timeFor(room) + ": " + RiskWords.bytes(room)
-                                + " are left, and it fills by " + RiskWords.bytes(growth.usual() * DAY)
-                                + " a day. The node then refuses commands or stops",
-                        "free " + RiskWords.bytes(growth.fast() * (MONTH + WEEK) - room) + " or more"));
+                .map(growth -> filling(growth, room));
+    }
+
+    private Risk filling(Growth growth, double room) {
+        return risk(
+                growth.hoursFor(room) <= WEEK ? Risk.Severity.CRITICAL : Risk.Severity.WARNING,
+                "the disk is full in " + growth.timeFor(room) + ": " + RiskWords.bytes(room)
+                        + " are left, and it fills by " + RiskWords.bytes(growth.usual() * DAY)
+                        + " a day. The node then refuses commands or stops",
+                "free " + RiskWords.bytes(growth.fast() * (MONTH + WEEK) - room) + " or more");
     }
 
     /** Returns the difference between the most and the least free space in a past hour; 0 if it is not known. */

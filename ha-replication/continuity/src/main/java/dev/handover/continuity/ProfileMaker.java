@@ -29,6 +29,7 @@ final class ProfileMaker {
     private final Contributions contributions;
     private final Instant started;
     private final DiskTrend disk;
+    private final HeapMeter heapMeter = new HeapMeter();
     private final HeapTrend heap;
     private final LagTrends lags;
     private final SiteRisks sites;
@@ -111,9 +112,7 @@ final class ProfileMaker {
         } catch (IOException e) { // the logs report a disk that fails
             LOG.debug("[{}] the free space is not known: {}", setup.node(), e.toString());
         }
-        HeapUse.afterCollection()
-                .flatMap(use -> heap.sample(now.toEpochMilli(), use.bytes(), use.maxBytes()))
-                .ifPresent(risks::add);
+        heapMeter.measure().flatMap(use -> heap.sample(now.toEpochMilli(), use)).ifPresent(risks::add);
         return risks.stream()
                 .sorted(Risk.WORST_FIRST)
                 .limit(MAX_RISKS)

@@ -74,7 +74,7 @@ final class SimulatedNode {
         long millis = minute * 60_000;
         List<Risk> risks = new ArrayList<>(lags.sample(millis, lag(load)));
         disk.sample(millis, disk(load)).ifPresent(risks::add);
-        heap.sample(millis, heap(load), HEAP).ifPresent(risks::add);
+        heap.sample(millis, new HeapUse(heap(load), HEAP, true)).ifPresent(risks::add);
         return risks;
     }
 

@@ -92,6 +92,19 @@ class TrendsTest {
     }
 
     @Test
+    void shouldPredictASmallDiskThatFillsWithinHours() {
+        for (int seed = 0; seed < SEEDS / 4; seed++) {
+            SimulatedNode node = new SimulatedNode(seed);
+            node.diskLeak = node.free() / (3.0 * HOUR);
+
+            Risk risk = found(node, 2 * HOUR + 15, Risk.Kind.DISK_FILLS, seed).risk();
+
+            assertThat(risk.severity()).isEqualTo(Risk.Severity.CRITICAL);
+            assertThat(risk.problem()).startsWith("the disk is full in about");
+        }
+    }
+
+    @Test
     void shouldReportADiskAtItsReserveAtOnce() {
         DiskTrend trend = new DiskTrend(NodeId.of("a"), "/data", 64 * MIB);
 
@@ -126,7 +139,8 @@ class TrendsTest {
         Random noise = new Random(1);
         Optional<Risk> risk = Optional.empty();
         for (int minute = 0; minute < 32 * HOUR; minute++) {
-            risk = trend.sample(minute * 60_000L, 300 * MIB + minute * MIB / 4 + noise.nextInt(100 << 20), 2 * GIB);
+            long bytes = 300 * MIB + minute * MIB / 4 + noise.nextInt(100 << 20);
+            risk = trend.sample(minute * 60_000L, new HeapUse(bytes, 2 * GIB, true));
         }
         assertThat(risk.orElseThrow().problem()).contains("full in about 3 days");
         assertThat(risk.orElseThrow().remedy()).contains("jcmd 4711 GC.class_histogram", "-Xmx4096m");
