@@ -57,10 +57,17 @@ final class TlsWatch implements AutoCloseable {
         X509Certificate own = tls.options().own();
         if (own != null) {
             Instant end = own.getNotAfter().toInstant();
-            if (Instant.now().plus(WARN_BEFORE_EXPIRY).isAfter(end) && gate.opens("expiry", System.nanoTime())) {
+            if (isOverdue(own.getNotBefore().toInstant(), end, Instant.now())
+                    && gate.opens("expiry", System.nanoTime())) {
                 LOG.warn("{}: this node's certificate expires at {}: renew it, the files are read again", owner, end);
             }
         }
+    }
+
+    /** Returns whether a certificate is in its last week, and in the last tenth of its life. */
+    static boolean isOverdue(Instant issued, Instant end, Instant now) {
+        return now.plus(WARN_BEFORE_EXPIRY).isAfter(end)
+                && now.plus(Duration.between(issued, end).dividedBy(10)).isAfter(end);
     }
 
     @Override

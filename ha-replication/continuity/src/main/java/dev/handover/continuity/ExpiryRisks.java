@@ -11,18 +11,22 @@ final class ExpiryRisks {
     private static final Duration WARNING = Duration.ofDays(30);
     private static final Duration CRITICAL = Duration.ofDays(7);
 
-    /** What is issued for less than this is renewed by a program, usually when half or two thirds are over. */
-    private static final Duration SHORT_LIVED = Duration.ofHours(26);
+    /** Programs usually renew a short-lived certificate before the last quarter of its life. */
+    private static final int WARNING_PART = 4;
+    /** Some renew it later, but not in the last tenth. */
+    private static final int CRITICAL_PART = 10;
 
     private ExpiryRisks() {}
 
     static List<Risk> of(NodeId node, List<Expiry> expiries, Instant now) {
         return expiries.stream()
                 .distinct()
-                .filter(expiry -> Duration.between(now, expiry.end()).compareTo(notice(expiry)) <= 0)
+                .filter(expiry -> endsWithin(expiry, now, WARNING, WARNING_PART))
                 .map(expiry -> new Risk(
                         Risk.Kind.EXPIRY,
-                        now.plus(CRITICAL).isBefore(expiry.end()) ? Risk.Severity.WARNING : Risk.Severity.CRITICAL,
+                        endsWithin(expiry, now, CRITICAL, CRITICAL_PART)
+                                ? Risk.Severity.CRITICAL
+                                : Risk.Severity.WARNING,
                         "node " + node + ", " + expiry.what(),
                         (now.isBefore(expiry.end()) ? "it ends at " : "it has ended at ")
                                 + RiskWords.minute(expiry.end())
@@ -32,9 +36,15 @@ final class ExpiryRisks {
                 .toList();
     }
 
-    private static Duration notice(Expiry expiry) {
+    /** Returns whether it ends within the time, and is in that last part of its life if the life is known. */
+    private static boolean endsWithin(Expiry expiry, Instant now, Duration time, int part) {
+        Duration left = Duration.between(now, expiry.end());
         Instant issued = expiry.issued();
-        Duration life = issued == null ? WARNING : Duration.between(issued, expiry.end());
-        return life.compareTo(SHORT_LIVED) < 0 ? life.dividedBy(4) : WARNING;
+        return left.compareTo(time) <= 0
+                && (issued == null
+                        || left.compareTo(Duration.between(issued, expiry.end())
+                                        .abs()
+                                        .dividedBy(part))
+                                <= 0);
     }
 }

@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ExpiryRisksTest {
     private static final Instant NOW = Instant.parse("2026-12-01T10:00:00Z");
@@ -29,9 +31,14 @@ class ExpiryRisksTest {
         assertThat(severity(9000, -1)).containsExactly(Risk.Severity.CRITICAL);
     }
 
-    @Test
-    void shouldReportACertificateForOneDayOnlyWhenItsRenewalIsOverdue() {
-        assertThat(severity(24, 7)).isEmpty();
-        assertThat(severity(24, 6)).containsExactly(Risk.Severity.CRITICAL);
+    @ParameterizedTest
+    @ValueSource(ints = {12, 24, 72, 7 * 24, 30 * 24, 47 * 24, 90 * 24})
+    void shouldReportAShortLivedCertificateOnlyWhenItsRenewalIsOverdue(int life) {
+        assertThat(severity(life, life)).isEmpty();
+        assertThat(severity(life, life / 4 + 1)).isEmpty();
+        assertThat(severity(life, life / 4)).containsExactly(Risk.Severity.WARNING);
+        assertThat(severity(life, life / 10 + 1)).containsExactly(Risk.Severity.WARNING);
+        assertThat(severity(life, life / 13)).containsExactly(Risk.Severity.CRITICAL);
+        assertThat(severity(life, -1)).containsExactly(Risk.Severity.CRITICAL);
     }
 }
