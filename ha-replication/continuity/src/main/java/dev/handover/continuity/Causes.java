@@ -3,6 +3,7 @@ package dev.handover.continuity;
 import dev.handover.NodeId;
 import dev.handover.continuity.Clue.Cause;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,11 +19,13 @@ final class Causes {
     /** Nodes notice the end of a process within this time. It includes differences between their clocks. */
     private static final Duration SOON = Duration.ofSeconds(5);
 
+    private final List<Trouble> troubles;
     private final List<Clue> clues;
     private final List<Clue> found = new ArrayList<>();
     private final Set<@Nullable NodeId> missing = new HashSet<>();
 
-    private Causes(List<Clue> clues) {
+    private Causes(List<Trouble> troubles, List<Clue> clues) {
+        this.troubles = troubles;
         this.clues = clues;
     }
 
@@ -32,7 +35,7 @@ final class Causes {
      * @param clues the likeliest cause first
      */
     static List<Clue> of(List<Trouble> troubles, List<Clue> clues) {
-        Causes causes = new Causes(clues);
+        Causes causes = new Causes(troubles, clues);
         troubles.forEach(causes::add);
         return causes.found.isEmpty() ? clues.stream().limit(1).toList() : List.copyOf(causes.found);
     }
@@ -41,7 +44,7 @@ final class Causes {
         Clue cause =
                 switch (trouble.kind()) {
                     case LEADER_LOST, REDUNDANCY -> missing.add(trouble.about()) ? ofMissing(trouble) : null;
-                    case STORE -> isCutOff(trouble.node(), trouble) ? null : itself(Cause.STORE, trouble);
+                    case STORE -> isCutOff(trouble) ? null : itself(Cause.STORE, trouble);
                     case REPLICA_STOPPED -> itself(Cause.FAULT, trouble);
                     case DISK_FULL -> itself(Cause.DISK, trouble);
                     case BREAKER -> itself(Cause.SERVICE, trouble);
@@ -92,13 +95,48 @@ final class Causes {
         return !clue.at().minus(SOON).isAfter(trouble.from());
     }
 
-    /** Returns whether the node was cut off. Then the store may have been available. */
-    private boolean isCutOff(NodeId node, Trouble trouble) {
+    /**
+     * Returns whether the node lost the store because it was cut off or paused at that time. Then the store may have
+     * been available.
+     */
+    private boolean isCutOff(Trouble store) {
+        List<Clue> signs = clues.stream()
+                .filter(clue -> clue.about().equals(store.node()) && isBefore(clue, store))
+                .filter(clue -> clue.cause() == Cause.PAUSE
+                        || clue.cause() == Cause.PROCESS_ENDED
+                        || clue.cause() == Cause.CONNECTION && !wasPaused(clue.node()))
+                .toList();
+        List<Trouble> absences = troubles.stream()
+                .filter(other -> other.kind() == Trouble.Kind.REDUNDANCY
+                        && store.node().equals(other.about())
+                        && !other.from().minus(SOON).isAfter(store.from()))
+                .toList();
+        if (signs.isEmpty()) {
+            return false;
+        } else if (!absences.isEmpty()) {
+            return absences.stream().anyMatch(absence -> !endsBefore(absence, store));
+        } else if (troubles.stream().anyMatch(other -> isSameOutage(store, other))) {
+            return false;
+        }
+        return !wasPaused(store.node())
+                || signs.stream().anyMatch(clue -> Clues.endOf(clue).plus(SOON).isAfter(store.from()));
+    }
+
+    /** A node that was paused has lost its connections, which says nothing about its peers. */
+    private boolean wasPaused(NodeId node) {
         return clues.stream()
-                .anyMatch(clue -> clue.about().equals(node)
-                        && isBefore(clue, trouble)
-                        && (clue.cause() == Cause.CONNECTION
-                                || clue.cause() == Cause.PAUSE
-                                || clue.cause() == Cause.PROCESS_ENDED));
+                .anyMatch(clue -> clue.cause() == Cause.PAUSE && clue.about().equals(node));
+    }
+
+    private static boolean isSameOutage(Trouble store, Trouble other) {
+        return other.kind() == Trouble.Kind.STORE
+                && !other.node().equals(store.node())
+                && !endsBefore(other, store)
+                && !endsBefore(store, other);
+    }
+
+    private static boolean endsBefore(Trouble first, Trouble second) {
+        Instant to = first.to();
+        return to != null && to.isBefore(second.from());
     }
 }

@@ -26,6 +26,8 @@ final class Clues {
     private static final Pattern STOPPED = Pattern.compile("transfer from ([^/]+)/[0-9a-f]+: it is being stopped");
     private static final Pattern REMOVED = Pattern.compile("([^/\\[, ]+)/[0-9a-f]{8}: (\\w+)");
 
+    private static final Pattern PAUSED = Pattern.compile("the process of .* stood still for ([0-9]{1,12}) ms");
+
     private final NodeId self;
     private final Deque<Clue> noticed = new ArrayDeque<>();
 
@@ -46,6 +48,21 @@ final class Clues {
         if (noticed.size() > MAX_KEPT) {
             noticed.removeFirst();
         }
+    }
+
+    /** Adds a pause of this process that has just ended. */
+    void paused(Duration time, Instant now) {
+        add(
+                Cause.PAUSE,
+                now.minus(time),
+                self,
+                "the process of " + self + " stood still for " + time.toMillis() + " ms");
+    }
+
+    /** Returns the end of a pause, and the time of any other clue. Stored clues have the duration only as text. */
+    static Instant endOf(Clue clue) {
+        Matcher pause = PAUSED.matcher(clue.evidence());
+        return pause.matches() ? clue.at().plusMillis(Long.parseLong(pause.group(1))) : clue.at();
     }
 
     /** Returns the observations in a period, oldest first. */

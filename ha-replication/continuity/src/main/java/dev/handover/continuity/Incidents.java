@@ -137,12 +137,7 @@ final class Incidents implements AutoCloseable {
 
     /** Reports that the process was paused for the given time, until now. */
     void paused(Duration time) {
-        Instant now = Instant.now();
-        clues.add(
-                Cause.PAUSE,
-                now.minus(time),
-                self,
-                "the process of " + self + " stood still for " + time.toMillis() + " ms");
+        clues.paused(time, Instant.now());
         look.in(SOON_NANOS);
     }
 
