@@ -229,7 +229,10 @@ public final class Dependencies {
         return DependencyText.json(instance, list());
     }
 
-    /** Returns the {@link #list} as a flowchart for <a href="https://mermaid.js.org">Mermaid</a>, in ASCII. */
+    /**
+     * Returns the {@link #list} as a flowchart for <a href="https://mermaid.js.org">Mermaid</a>, in ASCII. Beyond
+     * Mermaid's 500 edges or 50,000 characters, it has the dependencies in the worst state, and counts the others.
+     */
     public String toMermaid() {
         return DependencyText.mermaid(instance, list());
     }
