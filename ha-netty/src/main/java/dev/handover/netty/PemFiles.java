@@ -1,5 +1,6 @@
 package dev.handover.netty;
 
+import dev.handover.io.internal.TextFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +17,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Reads certificates and keys in PEM format (RFC 7468). */
 final class PemFiles {
@@ -49,7 +51,7 @@ final class PemFiles {
         List<X509Certificate> found = new ArrayList<>();
         try {
             CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(content))
+                    .generateCertificates(new ByteArrayInputStream(plain(content)))
                     .forEach(each -> found.add((X509Certificate) each));
         } catch (GeneralSecurityException e) {
             throw new IOException(file + " has no certificates in PEM format: " + e.getMessage(), e);
@@ -60,8 +62,23 @@ final class PemFiles {
         return found;
     }
 
+    /**
+     * Returns PEM as the JDK needs it: in ASCII, and with each boundary at the beginning of a line. Otherwise it skips
+     * the certificate. Other content, such as DER, is unchanged.
+     */
+    private static byte[] plain(byte[] content) {
+        String text = TextFiles.decode(content);
+        return text.contains("-----BEGIN")
+                ? text.replace("----------BEGIN", "-----\n-----BEGIN")
+                        .lines()
+                        .map(line -> line.strip() + "\n")
+                        .collect(Collectors.joining("", "\n", ""))
+                        .getBytes(StandardCharsets.US_ASCII)
+                : content;
+    }
+
     private static PrivateKey key(Path file, byte[] content, PublicKey certified) throws IOException {
-        Matcher matcher = PRIVATE_KEY.matcher(new String(content, StandardCharsets.ISO_8859_1));
+        Matcher matcher = PRIVATE_KEY.matcher(TextFiles.decode(content));
         if (!matcher.find()) {
             throw new IOException("private key " + file + " is not understood" + REMEDY);
         }

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Tier;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,13 +23,14 @@ class TlsOptionsTest {
     @TempDir
     private static Path directory;
 
+    private static Certificates certificates;
     private static Path keys;
     private static Path trust;
     private static Path two;
 
     @BeforeAll
     static void sign() throws Exception {
-        Certificates certificates = new Certificates(directory).with("a", "CN=a");
+        certificates = new Certificates(directory).with("a", "CN=a");
         keys = certificates.keyStore("a");
         trust = certificates.trustStore("authority");
         two = directory.resolve("all.p12");
@@ -69,5 +73,30 @@ class TlsOptionsTest {
                         TlsOptions.keyStores(key, keyPassword.toCharArray(), trusted, trustPassword.toCharArray()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(says);
+    }
+
+    @Test
+    void shouldReadPemAsEditorsAndShellsSaveIt() throws Exception {
+        String chain = Files.readString(certificates.pem("a", true));
+        String key = Files.readString(directory.resolve("a.key"));
+        List<Function<String, byte[]>> forms = List.of(
+                text -> ("\ufeff" + text.replace("\n", "\r\n")).getBytes(StandardCharsets.UTF_8),
+                text -> ("\ufeff" + text.replace("\n", "\r\n")).getBytes(StandardCharsets.UTF_16LE),
+                text -> text.replace("-----BEGIN", "\ufeff-----BEGIN").getBytes(StandardCharsets.UTF_8),
+                text -> text.replace("-----\n-----", "----------").getBytes(StandardCharsets.UTF_8),
+                text -> text.indent(4).getBytes(StandardCharsets.UTF_8),
+                text -> text.replace("\n", " \n\n").getBytes(StandardCharsets.UTF_8),
+                text -> ("0 f\u00fcr a\n" + text).getBytes(StandardCharsets.ISO_8859_1));
+        for (Function<String, byte[]> form : forms) {
+            Path saved = Files.write(directory.resolve("saved.crt"), form.apply(chain));
+            Path savedKey = Files.write(directory.resolve("saved.key"), form.apply(key));
+
+            CertificateFiles.Said read = PemFiles.read(saved, savedKey, saved).said();
+
+            assertThat(read.chain())
+                    .as("form %d", forms.indexOf(form))
+                    .hasSize(2)
+                    .isEqualTo(read.authorities());
+        }
     }
 }

@@ -1,4 +1,7 @@
-/** Internal: the differences between the file systems of POSIX and Windows. No release promises this package. */
+/**
+ * Internal: the differences between the file systems of POSIX and Windows, encodings of text files, and socket
+ * addresses. No release promises this package.
+ */
 @NullMarked
 package dev.handover.io.internal;
 

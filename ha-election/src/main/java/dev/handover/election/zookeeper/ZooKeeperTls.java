@@ -2,8 +2,10 @@ package dev.handover.election.zookeeper;
 
 import dev.handover.Expiring;
 import dev.handover.io.IoErrors;
+import dev.handover.io.internal.TextFiles;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -150,7 +152,10 @@ public final class ZooKeeperTls {
         if (!Files.isReadable(file)) {
             throw new IOException(what + " " + file + " cannot be read: is it there, and this process's?");
         }
-        try {
+        try (InputStream in = Files.newInputStream(file)) {
+            if (TextFiles.isUtf16(in.readNBytes(2))) { // ZooKeeper's client reads the file itself
+                throw new IOException(what + " " + file + " is in UTF-16, with a byte order mark; save it as UTF-8");
+            }
             KeyStore store = key
                     ? X509Util.loadKeyStore(absolute(file), password, null)
                     : X509Util.loadTrustStore(absolute(file), password, null);

@@ -17,6 +17,7 @@ import dev.handover.coordination.Reachability;
 import dev.handover.election.LeaderElection;
 import dev.handover.leadership.Leadership;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -24,6 +25,7 @@ import java.nio.file.attribute.FileTime;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -264,5 +266,19 @@ class ZooKeeperTlsTest {
         public void close() {
             store.close();
         }
+    }
+
+    @Test
+    void shouldReadPemWithAByteOrderMarkOrNameItsEncoding() throws Exception {
+        KeyStore authority = KeyStore.getInstance(store("ca").toFile(), PASSWORD.toCharArray());
+        byte[] certificate =
+                authority.getCertificate(authority.aliases().nextElement()).getEncoded();
+        String pem = "\ufeff-----BEGIN CERTIFICATE-----\r\n"
+                + Base64.getMimeEncoder().encodeToString(certificate) + "\r\n-----END CERTIFICATE-----\r\n";
+        Path marked = Files.writeString(directory.resolve("marked.pem"), pem);
+        Path wide = Files.writeString(directory.resolve("wide.pem"), pem, StandardCharsets.UTF_16LE);
+
+        assertThat(ZooKeeperTls.trusting(marked, "")).isNotNull();
+        assertThatThrownBy(() -> ZooKeeperTls.trusting(wide, "")).hasMessageContaining("is in UTF-16");
     }
 }

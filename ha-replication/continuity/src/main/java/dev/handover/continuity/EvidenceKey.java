@@ -3,6 +3,7 @@ package dev.handover.continuity;
 import dev.handover.evidence.EvidenceSigner;
 import dev.handover.evidence.SignedCheckpoint;
 import dev.handover.io.IoErrors;
+import dev.handover.io.internal.TextFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -145,7 +146,7 @@ public final class EvidenceKey implements EvidenceSigner {
             if (Files.size(file) > MAX_BYTES) {
                 throw new IllegalArgumentException(file + " is too long for a key");
             }
-            return Files.readString(file, StandardCharsets.ISO_8859_1);
+            return TextFiles.decode(Files.readAllBytes(file));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the key " + file + ": " + IoErrors.reason(e), e);
         }

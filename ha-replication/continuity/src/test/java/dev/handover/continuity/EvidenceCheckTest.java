@@ -364,6 +364,9 @@ class EvidenceCheckTest {
 
         assertThat(EvidenceKey.readPublic(open)).containsExactly(read.publicKey());
         assertThat(read.sign(new byte[] {0x72})).startsWith(0x92, 0xa0, 0x09, 0xa9, 0xf0, 0xd4, 0xca, 0xb8);
+        Path redirected = Files.writeString(
+                directory.resolve("by-powershell.pem"), Files.readString(open), StandardCharsets.UTF_16);
+        assertThat(EvidenceKey.readPublic(redirected)).containsExactly(read.publicKey());
         assertThatThrownBy(() -> EvidenceKey.readPublic(secret)).hasMessageContaining("only a private key");
         assertThatThrownBy(() -> EvidenceKey.read(open)).hasMessageContaining("openssl genpkey -algorithm ed25519");
         assertThatThrownBy(() -> EvidenceKey.read(directory.resolve("none"))).hasMessageContaining("none");

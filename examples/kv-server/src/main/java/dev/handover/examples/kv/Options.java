@@ -10,12 +10,12 @@ import dev.handover.coordination.MemberAttributes;
 import dev.handover.election.zookeeper.ConnectStrings;
 import dev.handover.election.zookeeper.ZooKeeperAccess;
 import dev.handover.io.IoErrors;
+import dev.handover.io.internal.TextFiles;
 import dev.handover.netty.TlsOptions;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.storage.StorageOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -382,7 +382,7 @@ record Options(
 
     private static String line(String value) {
         try {
-            return Files.readString(path(value)).strip();
+            return TextFiles.read(path(value)).strip();
         } catch (IOException e) {
             throw new IllegalArgumentException("cannot be read: " + e, e);
         }
