@@ -1,5 +1,6 @@
 package dev.handover.election.zookeeper;
 
+import dev.handover.io.internal.Addresses;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -52,7 +53,10 @@ final class EnsembleServer implements EmbeddedServer {
             servers.put(
                     (long) member.id(),
                     new QuorumServer(
-                            member.id(), member.quorumAddress(), member.electionAddress(), member.clientAddress()));
+                            member.id(),
+                            Addresses.resolved(member.quorumAddress()),
+                            Addresses.resolved(member.electionAddress()),
+                            Addresses.resolved(member.clientAddress())));
         }
         peer.setQuorumVerifier(new QuorumMaj(servers), false);
         peer.initConfigInZKDatabase();
@@ -62,7 +66,7 @@ final class EnsembleServer implements EmbeddedServer {
 
     @Override
     public void start() throws IOException {
-        connections.configure(self.clientAddress(), maxClientConnections);
+        connections.configure(Addresses.resolved(self.clientAddress()), maxClientConnections);
         peer.start();
         started = true;
     }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
 import org.apache.zookeeper.util.ServiceUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -210,6 +211,24 @@ class EmbeddedZooKeeperTest {
                         .start())
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("belongs to server id '1'");
+    }
+
+    @Test
+    void shouldServeAtAddressesThatAreNotResolvedYet() throws Exception {
+        UnaryOperator<InetSocketAddress> byName =
+                at -> InetSocketAddress.createUnresolved(at.getHostString(), at.getPort());
+        List<EnsembleMember> members = EnsembleOfThree.members().stream()
+                .map(one -> new EnsembleMember(
+                        one.id(),
+                        byName.apply(one.clientAddress()),
+                        byName.apply(one.quorumAddress()),
+                        byName.apply(one.electionAddress())))
+                .toList();
+        try (EmbeddedZooKeeper first = start(members, 1);
+                EmbeddedZooKeeper second = start(members, 2)) {
+            first.awaitServing(LIMIT);
+            second.awaitServing(LIMIT);
+        }
     }
 
     private EmbeddedZooKeeper start(List<EnsembleMember> members, int id) throws IOException {

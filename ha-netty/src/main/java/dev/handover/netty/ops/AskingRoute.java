@@ -2,11 +2,13 @@ package dev.handover.netty.ops;
 
 import dev.handover.GroupId;
 import dev.handover.Registration;
+import dev.handover.io.HostNames;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URLEncoder;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -43,6 +45,7 @@ final class AskingRoute implements LeaderRoute {
     private volatile @Nullable InetSocketAddress leader;
     private @Nullable InetSocketAddress lastPort;
     private final Set<InetSocketAddress> saidOf = new HashSet<>();
+    private final Set<InetSocketAddress> unknown = new HashSet<>();
 
     AskingRoute(
             GroupId group,
@@ -132,8 +135,16 @@ final class AskingRoute implements LeaderRoute {
         try (Socket socket = new Socket()) {
             asked = socket;
             socket.setSoTimeout(ANSWER_MILLIS);
-            socket.connect(port, CONNECT_MILLIS);
+            socket.connect(resolved(port), CONNECT_MILLIS);
             return isYes(secured(socket, port));
+        } catch (UnknownHostException e) {
+            if (!closed && unknown.add(port)) {
+                LOG.warn(
+                        "{} cannot be asked for the leader: its host is not known. Correct the name, unless that node"
+                                + " is stopped",
+                        port);
+            }
+            return false;
         } catch (SSLException e) {
             if (saidOf.add(port)) {
                 LOG.warn(
@@ -149,6 +160,16 @@ final class AskingRoute implements LeaderRoute {
         } finally {
             asked = null;
         }
+    }
+
+    /** Resolves a name for each connection, because a node can come back with another address. */
+    private InetSocketAddress resolved(InetSocketAddress port) throws UnknownHostException {
+        if (!port.isUnresolved()) {
+            return port;
+        }
+        InetSocketAddress found = new InetSocketAddress(HostNames.resolve(port.getHostString())[0], port.getPort());
+        unknown.remove(port);
+        return found;
     }
 
     private Socket secured(Socket socket, InetSocketAddress port) throws IOException {

@@ -42,7 +42,8 @@ public interface LeaderRoute extends AutoCloseable {
     /**
      * Returns a route that regularly asks the operations ports of all nodes, for a process without a replica.
      *
-     * @param nodes address for clients of each node, by the address of its operations port
+     * @param nodes address for clients of each node, by the address of its operations port. A name that is {@linkplain
+     *     InetSocketAddress#createUnresolved unresolved} is looked up for each connection
      * @param interval time between two rounds; from 10 ms to 1 min. Too small: unnecessary messages; too big: clients
      *     wait that long after a change
      */

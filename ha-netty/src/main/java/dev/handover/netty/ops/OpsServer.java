@@ -2,6 +2,7 @@ package dev.handover.netty.ops;
 
 import dev.handover.Expiring;
 import dev.handover.Registration;
+import dev.handover.io.internal.Addresses;
 import dev.handover.netty.TlsOptions;
 import dev.handover.netty.port.AcceptGuard;
 import dev.handover.netty.port.NettyVersion;
@@ -195,7 +196,7 @@ public final class OpsServer implements Expiring, AutoCloseable {
 
         /** Sets the address; default 127.0.0.1 and port 0, which selects a free port. */
         public Builder listen(InetSocketAddress newAddress) {
-            address = Objects.requireNonNull(newAddress, "address");
+            address = Addresses.resolved(Objects.requireNonNull(newAddress, "address"));
             return this;
         }
 

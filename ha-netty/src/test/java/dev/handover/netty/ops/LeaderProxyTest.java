@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.Registration;
+import dev.handover.Tier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -23,6 +24,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -327,5 +329,24 @@ class LeaderProxyTest {
         asking.close();
         Await.until("its thread ends", () -> Thread.getAllStackTraces().keySet().stream()
                 .noneMatch(thread -> thread.getName().equals("leader-route-g")));
+    }
+
+    @Test
+    @Tag(Tier.SYSTEM)
+    void shouldTakeAddressesThatAreNotResolvedYet(@TempDir Path directory) throws Exception {
+        Server a = keep(new Server());
+        InetSocketAddress atA = InetSocketAddress.createUnresolved("127.0.0.1", a.socket.getLocalPort());
+        TwoNodes nodes = keep(new TwoNodes(directory));
+        OpsServer ops = nodes.keep(OpsServer.builder(nodes.modelA)
+                .listen(InetSocketAddress.createUnresolved("127.0.0.1", 0))
+                .start());
+        InetSocketAddress port =
+                InetSocketAddress.createUnresolved("127.0.0.1", ops.address().getPort());
+        LeaderRoute asking = keep(LeaderRoute.asking(TwoNodes.GROUP, Map.of(port, atA), Duration.ofMillis(20)));
+        Await.until("it knows a", () -> atA.equals(asking.leader()));
+
+        say(client(keep(LeaderProxy.builder(asking).start())), "to a");
+
+        assertThat(hear(a.next(), 4)).isEqualTo("to a");
     }
 }
