@@ -1,13 +1,12 @@
 package dev.handover.replication;
 
-import dev.handover.Redundancy;
 import dev.handover.event.HaEvent;
 import dev.handover.logging.Loggers;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
-/** Logs the events that matter to operators, on the event thread. */
+/** Logs the events that matter to operators, on the event thread. {@link RedundancyLog} has the redundancy. */
 final class EventLog implements Consumer<HaEvent> {
     private static final Logger LOG = Loggers.of("dev.handover.replication");
 
@@ -24,17 +23,6 @@ final class EventLog implements Consumer<HaEvent> {
                     e.configuration().leader(),
                     e.configuration().inSync(),
                     e.configuration().reason());
-        } else if (event instanceof HaEvent.RedundancyChanged e) {
-            boolean well = e.redundancy().level() == Redundancy.Level.FULL;
-            LOG.atLevel(well ? Level.INFO : Level.WARN)
-                    .log(
-                            "{} redundancy {}: in sync {}, missing {}, minInSync {} ({})",
-                            label,
-                            e.redundancy().level(),
-                            e.redundancy().inSync(),
-                            e.redundancy().missing(),
-                            e.redundancy().minInSync(),
-                            e.reason());
         } else if (event instanceof HaEvent.Paced e) {
             LOG.warn("{} {}", label, e.explained());
         } else if (event instanceof HaEvent.Stalled e) {

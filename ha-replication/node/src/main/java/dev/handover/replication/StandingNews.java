@@ -82,8 +82,10 @@ final class StandingNews {
             replica.publish(new HaEvent.ConfigurationChanged(at, self, group, configuration));
             Redundancy redundancy = board.redundancy().follow(configuration);
             if (redundancy != null) {
-                replica.publish(new HaEvent.RedundancyChanged(
-                        at, self, group, redundancy, configuration.epoch(), configuration.reason() + awaited(changed)));
+                String reason = configuration.reason() + awaited(changed);
+                board.redundancyLog().changed(redundancy, reason, System.nanoTime());
+                replica.publish(
+                        new HaEvent.RedundancyChanged(at, self, group, redundancy, configuration.epoch(), reason));
             }
         }
     }

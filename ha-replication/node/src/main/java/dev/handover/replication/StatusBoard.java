@@ -56,6 +56,7 @@ final class StatusBoard {
     private volatile @Nullable String lost;
     private volatile Standing standing = new Standing(Role.RECOVERING, 0, null, null, null);
     private final RedundancyWatch redundancy;
+    private final RedundancyLog redundancyLog;
     private volatile List<FollowerStatus> followers = List.of();
     private long followersNanos = Long.MIN_VALUE / 2;
     private final LostCopies lostCopies;
@@ -75,6 +76,7 @@ final class StatusBoard {
         stall = new StallWatch(replica);
         redundancy = new RedundancyWatch(
                 replica.self().node(), replica.node().options().protocol().learner());
+        redundancyLog = new RedundancyLog(replica.label(), replica.node().events()::execute);
     }
 
     SnapshotBoard snapshots() {
@@ -128,6 +130,10 @@ final class StatusBoard {
         return redundancy;
     }
 
+    RedundancyLog redundancyLog() {
+        return redundancyLog;
+    }
+
     /**
      * Updates the status of the followers, once per heartbeat interval, because only people read it. Returns whether
      * this leader has become unable or able to commit.
@@ -137,6 +143,7 @@ final class StatusBoard {
             followersNanos = nowNanos;
             followers = core.followers();
             awaitedNodes.look(nowNanos);
+            redundancyLog.look(redundancy.now(), nowNanos);
             if (core.role().leads()) {
                 clock.leads(core.timeAheadMillis());
             }
