@@ -11,6 +11,9 @@ final class BurnRates {
     /** Fewer bad events in the long window are no alarm, whatever their share. */
     static final int LEAST_BAD = 3;
 
+    /** Share of bad events that exceeds every rate. With a low target, even a total failure has a low burn rate. */
+    private static final double NEARLY_ALL = 0.9;
+
     private static final int HOUR = 60;
     private static final int DAY = 24 * HOUR;
     private static final int MINUTES = 3 * DAY;
@@ -85,8 +88,8 @@ final class BurnRates {
         return null;
     }
 
-    private static boolean exceeds(double rate, Window window) {
-        return rate > window.rate * (1 + 1e-9); // equal rates differ by rounding
+    private boolean exceeds(double rate, Window window) {
+        return rate > Math.min(window.rate, NEARLY_ALL / allowed) * (1 + 1e-9); // equal rates differ by rounding
     }
 
     /**

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * blocks. See {@code docs/budgets-and-actions.md}.
  */
 public final class ErrorBudget {
-    /** How quickly a budget is used. A rate of 1 uses it in exactly 30 days. Later releases may add constants. */
+    /**
+     * How quickly a budget is used. A rate of 1 uses it in exactly 30 days. More than 90 % of bad events exceed every
+     * rate, whatever the target is. Later releases may add constants.
+     */
     public enum State {
         /** Nothing was measured in the last hour. */
         UNKNOWN,

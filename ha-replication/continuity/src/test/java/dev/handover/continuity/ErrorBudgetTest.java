@@ -86,6 +86,22 @@ class ErrorBudgetTest {
         assertThat(minute(1000, badOfThousand)).isEqualTo(alarm);
     }
 
+    @ParameterizedTest
+    @ValueSource(doubles = {50, 66, 80, 90, 93, 95, 99.999})
+    void shouldBurnWithinAnHourOfTotalFailureWhateverTheTargetIs(double target) {
+        ErrorBudget low = new ErrorBudget("low", target, null, new BurnRates(1 - target / 100, minute));
+        for (int i = 0; i < 7 * 60; i++) {
+            record(low, 100, (int) (100 - target));
+            low.look(++minute);
+            assertThat(low.state()).as("within the target").isEqualTo(State.OK);
+        }
+        for (int i = 0; i < 55; i++) {
+            record(low, 100, 100);
+            low.look(++minute);
+        }
+        assertThat(low.state()).isEqualTo(State.BURNING);
+    }
+
     @Test
     void shouldShowWhatAnHourWithHalfAPercentCosts() {
         for (int i = 0; i < 60; i++) {
