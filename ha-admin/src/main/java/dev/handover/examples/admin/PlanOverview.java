@@ -235,7 +235,7 @@ final class PlanOverview {
             needs.add("The volume of the archive must be mounted in the same place.");
         }
         if (facts.archives().stream().anyMatch(PlanShell::needsSdk)) {
-            needs.add("A directory `sdk` with the jars of `software.amazon.awssdk:s3` and"
+            needs.add("A directory `sdk` with the jars of `software.amazon.awssdk:s3`, `software.amazon.awssdk:sts` and"
                     + " `software.amazon.awssdk:url-connection-client` (2.x) and their dependencies, and credentials for"
                     + " the bucket, for example in `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`.");
         }

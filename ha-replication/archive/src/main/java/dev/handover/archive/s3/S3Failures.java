@@ -1,5 +1,8 @@
 package dev.handover.archive.s3;
 
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
@@ -10,11 +13,14 @@ final class S3Failures {
     private static final String PERMISSIONS =
             "ListBucket, GetObject, PutObject, DeleteObject, AbortMultipartUpload," + " ListBucketMultipartUploads";
 
+    private static final String WEB_IDENTITY = "AWS_WEB_IDENTITY_TOKEN_FILE";
+    private static final Pattern MODULE = Pattern.compile("the '(\\w+)' service module must be on the class path");
+
     private S3Failures() {}
 
     static String reason(SdkException failure) {
         if (!(failure instanceof S3Exception s3)) {
-            return String.valueOf(failure.getMessage());
+            return failure.getMessage() + missingModule(String.valueOf(failure.getMessage()));
         }
         String code = code(s3);
         String answer = s3.statusCode() + (code.isEmpty() ? "" : " " + code);
@@ -41,11 +47,28 @@ final class S3Failures {
                     case 403 ->
                         "access denied (" + answer + "): " + said + ". Check the credentials and their permissions: "
                                 + PERMISSIONS + "; for a bucket that is encrypted with a key of KMS also"
-                                + " kms:GenerateDataKey and kms:Decrypt";
+                                + " kms:GenerateDataKey and kms:Decrypt" + ignoredRole(System.getenv(WEB_IDENTITY));
                     case 404 -> "not found (" + answer + "). Does the bucket exist in this region?";
                     default -> String.valueOf(s3.getMessage());
                 };
         };
+    }
+
+    /** Returns the remedy if the SDK has found a source of credentials for which it lacks a module; else empty. */
+    static String missingModule(String message) {
+        Matcher module = MODULE.matcher(message);
+        return module.find() ? ". Add software.amazon.awssdk:" + module.group(1) + " to the class path" : "";
+    }
+
+    /**
+     * Returns the remedy if the SDK cannot use the role of the pod; else empty. It then continues with other
+     * credentials, such as those of the host.
+     */
+    static String ignoredRole(@Nullable String tokenFile) {
+        boolean hasSts = S3Exception.class.getResource("/software/amazon/awssdk/services/sts/StsClient.class") != null;
+        return tokenFile == null || hasSts
+                ? ""
+                : ". The role of " + WEB_IDENTITY + " was not used: add software.amazon.awssdk:sts to the class path";
     }
 
     /** Returns whether only this object cannot be read, because it is in cold storage or its key is disabled. */

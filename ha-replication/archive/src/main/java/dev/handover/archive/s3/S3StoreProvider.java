@@ -23,7 +23,8 @@ public final class S3StoreProvider implements ArchiveStoreProvider {
         } catch (NoClassDefFoundError e) {
             throw new IOException(
                     "the archive's store '" + location + "' needs the AWS SDK, which is not on the class path: add"
-                            + " software.amazon.awssdk:s3 and software.amazon.awssdk:url-connection-client. A program that"
+                            + " software.amazon.awssdk:s3 and software.amazon.awssdk:url-connection-client, and for the"
+                            + " role of a pod software.amazon.awssdk:sts. A program that"
                             + " is started with 'java -jar FILE' needs 'java -cp FILE:SDK/* MAINCLASS' for this (missing: "
                             + e.getMessage() + ")",
                     e);
