@@ -1,6 +1,5 @@
 package dev.handover.replication;
 
-import dev.handover.CommandRejectedException;
 import dev.handover.HandoverException;
 import dev.handover.NodeId;
 import dev.handover.OutcomeUnknownException;
@@ -47,6 +46,9 @@ final class Commands {
     }
 
     private static final int MAX_BUNCH = 1024;
+    private static final int MAX_FORWARD_BYTES = 512 * 1024;
+    /** Upper bound of the bytes that a forwarded command takes besides its payload. */
+    private static final int PROPOSAL_OVERHEAD = 64;
 
     private final Owner replica;
     private final NodeOptions options;
@@ -62,6 +64,8 @@ final class Commands {
 
     private final byte[] openPayload;
     private final long sessionRestNanos;
+    /** Size of a message with several commands. A larger command is sent alone. */
+    private final int maxForwardBytes;
 
     /** All commands that are not resolved, in a list ordered by deadline. */
     private @Nullable Submission firstDue;
@@ -77,6 +81,7 @@ final class Commands {
     Commands(Owner replica, NodeOptions options) {
         this.replica = replica;
         this.options = options;
+        maxForwardBytes = Math.min(MAX_FORWARD_BYTES, options.protocol().maxAppendBytes());
         own = new CallerSession(replica, false, null, this::ready);
         openPayload = Sessions.openPayload(options.sessionTimeout().toMillis());
         // Clocks of nodes may run at different speeds, and the log's clock follows its leaders'. Half of the time is
@@ -282,14 +287,14 @@ final class Commands {
             if (!s.sent) {
                 if (session.ordered
                         && !bunch.isEmpty()
-                        && (bunch.size() == MAX_BUNCH || bytes + s.payloadLength() > Forwarding.MAX_BYTES)) {
+                        && (bunch.size() == MAX_BUNCH || bytes + sizeOf(s) > maxForwardBytes)) {
                     break;
                 }
                 if (s.sessionId == 0) {
                     s.sessionId = session.id;
                     s.sequence = session.nextSequence++;
                 }
-                bytes += s.payloadLength();
+                bytes += sizeOf(s);
                 bunch.add(s);
             }
             s = s.nextInSession;
@@ -307,16 +312,24 @@ final class Commands {
                 proposals.add(s);
             }
         } else if (session.ordered) {
-            forwarding.startUnit(unit);
+            long bytes = 0;
+            for (Submission s : unit) {
+                bytes += sizeOf(s);
+            }
+            forwarding.startUnit(bytes);
             for (Submission s : unit) {
                 forwarding.add(s, proposalOf(s, answeredBelow));
             }
         } else {
             for (Submission s : unit) {
-                forwarding.startUnit(List.of());
+                forwarding.startUnit(sizeOf(s));
                 forwarding.add(s, proposalOf(s, answeredBelow));
             }
         }
+    }
+
+    private static long sizeOf(Submission s) {
+        return PROPOSAL_OVERHEAD + (long) s.payloadLength();
     }
 
     private static Proposal proposalOf(Submission s, long answeredBelow) {
@@ -334,20 +347,14 @@ final class Commands {
 
     /** Collects messages to a leader on another node, each of limited size. A unit is never divided. */
     private final class Forwarding {
-        static final int MAX_BYTES = 512 * 1024;
-
         private @Nullable NodeId leader;
         private final List<Submission> submissions = new ArrayList<>();
         private final List<Proposal> proposals = new ArrayList<>();
         private long bytes;
         private boolean blocked;
 
-        void startUnit(List<Submission> unit) {
-            long more = 0;
-            for (Submission s : unit) {
-                more += s.payloadLength();
-            }
-            if (bytes + more > MAX_BYTES || proposals.size() >= MAX_BUNCH) {
+        void startUnit(long unitBytes) {
+            if (bytes + unitBytes > maxForwardBytes || proposals.size() >= MAX_BUNCH) {
                 end();
             }
         }
@@ -355,7 +362,7 @@ final class Commands {
         void add(Submission submission, Proposal proposal) {
             submissions.add(submission);
             proposals.add(proposal);
-            bytes += proposal.payload().length;
+            bytes += sizeOf(submission);
         }
 
         void end() {
@@ -392,7 +399,7 @@ final class Commands {
 
     /** Handles an answer from the node to which the command was sent. */
     void reply(NodeId from, Message.Reply reply) {
-        Submission submission = forwarded.get(reply.tag());
+        Submission submission = forwarded.get(OversizedReply.tagOf(reply));
         if (submission == null) {
             return; // answered or timed out before
         }
@@ -403,9 +410,11 @@ final class Commands {
                     opened(submission, idOf(reply.result()));
                 } else {
                     answered(submission);
-                    CommandRejectedException rejection = MarkedAnswer.rejection(reply.result());
+                    HandoverException failure = OversizedReply.is(reply)
+                            ? OversizedReply.exception(replica.label(), reply)
+                            : MarkedAnswer.rejection(reply.result());
                     replica.completions()
-                            .end(submission, rejection == null ? MarkedAnswer.answer(reply.result()) : null, rejection);
+                            .end(submission, failure == null ? MarkedAnswer.answer(reply.result()) : null, failure);
                 }
             }
             case SESSION_EXPIRED -> expired(submission);

@@ -533,7 +533,7 @@ abstract class NodeSettings {
                         drainTimeout.toNanos(),
                         minInSync,
                         maxFeatureLevel,
-                        defaults.maxAppendBytes(),
+                        batchBytes(defaults.maxAppendBytes()),
                         defaults.maxInFlightBytes(),
                         defaults.maxUncommittedBytes(),
                         defaults.maxUnappliedBytes(),
@@ -563,6 +563,11 @@ abstract class NodeSettings {
                 continuityTargets,
                 archive,
                 checkedOtherSite());
+    }
+
+    /** Returns the size of messages with several entries or commands, which must fit into the transport's frames. */
+    private int batchBytes(int wanted) {
+        return transport == null ? wanted : Math.min(wanted, transport.maxFrameBytes() / 2);
     }
 
     private @Nullable OtherSite checkedOtherSite() {

@@ -5,6 +5,7 @@ import dev.handover.logging.Loggers;
 import dev.handover.replication.protocol.Message;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -46,18 +47,14 @@ final class ReplySender {
     void send(NodeId to, List<Message.Reply> replies) {
         List<Message.Reply> some = new ArrayList<>();
         long bytes = 0;
-        for (Message.Reply reply : replies) {
-            int length = reply.result().length;
-            if (length > maxMessageBytes) {
-                LOG.warn(
-                        "{} a result of {} bytes cannot be sent to {}, whose caller gets no answer; keep results below {} bytes",
-                        replica.label(),
-                        length,
-                        to,
-                        maxMessageBytes);
+        int most = Math.min(MAX_BYTES, maxMessageBytes);
+        for (Message.Reply given : replies) {
+            Message.Reply reply = given.result().length > maxMessageBytes ? replacement(to, given) : given;
+            if (reply == null) {
                 continue;
             }
-            if (!some.isEmpty() && bytes + length > MAX_BYTES) {
+            int length = reply.result().length;
+            if (!some.isEmpty() && bytes + length > most) {
                 send(to, new Message.Replies(some));
                 some = new ArrayList<>();
                 bytes = 0;
@@ -68,6 +65,16 @@ final class ReplySender {
         if (!some.isEmpty()) {
             send(to, new Message.Replies(some));
         }
+    }
+
+    private Message.@Nullable Reply replacement(NodeId to, Message.Reply tooLarge) {
+        LOG.warn(
+                "{} a result of {} bytes cannot be sent to {}; keep results below {} bytes, or raise maxFrameBytes",
+                replica.label(),
+                tooLarge.result().length,
+                to,
+                maxMessageBytes);
+        return OversizedReply.of(tooLarge, maxMessageBytes);
     }
 
     private void send(NodeId to, Message.Replies replies) {

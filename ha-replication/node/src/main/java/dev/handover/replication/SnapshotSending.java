@@ -110,8 +110,9 @@ final class SnapshotSending {
      */
     private void fill() throws IOException {
         long end = source.info().bytes();
+        int most = Math.min(CHUNK_BYTES, replica.node().options().protocol().maxAppendBytes()); // fits into a frame
         while (next < end && next - acked < WINDOW_BYTES) {
-            ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, end - next));
+            ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(most, end - next));
             int read = source.read(next, chunk);
             if (read != chunk.capacity()) {
                 throw new IOException("the snapshot ends at " + (next + Math.max(0, read)) + ", before " + end);
