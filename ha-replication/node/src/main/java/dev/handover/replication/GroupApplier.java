@@ -384,6 +384,10 @@ final class GroupApplier {
             if (origin instanceof Submission submission) {
                 addAnswer(submission, entry, result, answers, results);
             } else if (origin instanceof Origin.Forwarded forwarded) {
+                if (stateMachine instanceof NoStateMachine && entry.kind() == LogEntry.Kind.COMMAND) {
+                    failWithoutStateMachine(forwarded.node(), entry);
+                    break;
+                }
                 addReply(forwarded, entry, result, replies);
             }
         }
@@ -391,7 +395,7 @@ final class GroupApplier {
             position = new SnapshotPosition(last.index(), last.epoch(), last.timestamp());
             appliedIndex = last.index();
         }
-        boolean isWhole = failedOn == null;
+        boolean isWhole = !failed;
         send(replies);
         give(answers, results, bytes, isWhole);
         tellLeadership();
@@ -419,6 +423,13 @@ final class GroupApplier {
                         + " ha-admin log skip --group " + replica.group() + " --index " + entry.index()
                         + " " + replica.node().store().option(),
                 e);
+    }
+
+    /** Stops instead of giving an empty answer. The caller repeats the command, and the next leader answers it. */
+    private void failWithoutStateMachine(NodeId sender, LogEntry entry) {
+        failed = true;
+        String reason = NoStateMachine.cannotAnswer(replica.group(), sender, entry.index());
+        replica.applicationFailed(reason, new IllegalStateException(reason));
     }
 
     /** Adds the answer for a caller on this node. */
