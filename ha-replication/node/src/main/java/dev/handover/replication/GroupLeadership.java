@@ -35,7 +35,8 @@ import org.slf4j.Logger;
  * has ended, and neither does a transfer. Pass the epoch to resources that must not be written twice ({@code
  * dev.handover.fencing}). A group with a listener is never idle (R21).
  *
- * <p>Methods may be called from any thread. Closing a registration ends its thread; closing twice has no effect.
+ * <p>Methods may be called from any thread. Closing a registration, the log or the node ends the registration's
+ * threads; closing twice has no effect.
  */
 public final class GroupLeadership implements LeadershipSource {
     private static final Logger LOG = Loggers.of(GroupLeadership.class);
@@ -43,9 +44,16 @@ public final class GroupLeadership implements LeadershipSource {
 
     private final ReplicatedLog log;
     private final Duration belief;
+    private final LeaderWork work;
+
+    /** Creates the leadership of a log whose end is unknown, so that only their registrations end its threads. */
+    GroupLeadership(ReplicatedLog log, Duration belief) {
+        this(log, belief, new LeaderWork());
+    }
 
     /** @param belief how long the leadership is assumed after its last confirmation */
-    GroupLeadership(ReplicatedLog log, Duration belief) {
+    GroupLeadership(ReplicatedLog log, Duration belief, LeaderWork work) {
+        this.work = work;
         this.log = log;
         this.belief = belief;
     }
@@ -94,19 +102,24 @@ public final class GroupLeadership implements LeadershipSource {
     public Registration listen(Consumer<? super Leadership> listener) {
         LeadershipWatch watch = new LeadershipWatch(this, log, belief, listener);
         watch.start();
-        return watch;
+        Registration tracked = work.listening(watch::finish);
+        return () -> {
+            tracked.close();
+            watch.close();
+        };
     }
 
     /**
      * Runs the task while this replica leads, on a thread of its own. The task is interrupted when the leadership has
      * ended or was not confirmed for half a failure time-out. {@link LeaderTaskRunner} says what happens when it
-     * throws. If you close the registration before you transfer the leadership or leave the group, the next leader's
-     * task begins after this one has ended.
+     * throws. Closing the log or the node, and {@link HaNode#prepareClose}, end the task first, and wait for it up to
+     * {@link HaNode.Builder#drainTimeout}. A transfer does not wait: close the registration before it, if the next
+     * leader's task must begin after this one has ended.
      *
      * @return ends the task and waits for it
      */
     public Registration runWhileLeading(LeaderTask task) {
-        return new LeaderTaskRunner("handover-" + log.group() + "-task", this, task)::close;
+        return work.run("handover-" + log.group() + "-task", this, task);
     }
 
     /**

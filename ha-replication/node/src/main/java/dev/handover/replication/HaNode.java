@@ -130,14 +130,14 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      * });
      * }</pre>
      *
-     * @param group name of the group; it must not be that of a group which this application joins with a state machine
-     *     later
+     * @param group name of the group; it must not be that of a group which any instance joins with a state machine. If
+     *     this node leads such a group, its replica stops at the first command of another node
      * @throws IllegalArgumentException if this is no valid name of a group
      */
     public GroupLeadership leadership(String group) {
         GroupId id = GroupId.of(group);
         synchronized (logs) {
-            return log(id).orElseGet(() -> join(id, command -> new byte[0])).leadership();
+            return log(id).orElseGet(() -> join(id, new NoStateMachine())).leadership();
         }
     }
 
@@ -403,9 +403,10 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
     }
 
     /**
-     * Begins an orderly stop while callers are still served: this node transfers what it leads as soon as another one
-     * can take it, and does not become a leader again. It cannot be undone. Call it first in programs that have more to
-     * stop than this node, such as a server with clients; then stop the rest, then call {@link #close}.
+     * Begins an orderly stop while callers are still served: this node ends its leader tasks, transfers what it leads
+     * as soon as another one can take it, and does not become a leader again. It cannot be undone. Call it first in
+     * programs that have more to stop than this node, such as a server with clients; then stop the rest, then call
+     * {@link #close}.
      *
      * @param timeout how long to wait for another node that can lead, 1 ms to 1 day
      * @return completes, on the thread of the events, when this node leads no group, no other node can lead, or the
@@ -420,11 +421,12 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
     }
 
     /**
-     * Leaves all groups, then closes the transport and the configuration store. A leader transfers its group to the
-     * best of the other replicas, or announces its end if there is none, and submitted commands are answered. This
-     * blocks for at most three times {@link Builder#drainTimeout}. It also closes the last in-sync copy of a group,
-     * unlike {@link #stop}. All futures complete, and no thread remains. Closing twice has no effect. On one of the
-     * node's own threads (in a state machine, a listener, or a stage of a future) it begins the closing and returns.
+     * Ends the leader tasks, leaves all groups, then closes the transport and the configuration store. A leader
+     * transfers its group to the best of the other replicas, or announces its end if there is none, and submitted
+     * commands are answered. This blocks for at most four times {@link Builder#drainTimeout}. It also closes the last
+     * in-sync copy of a group, unlike {@link #stop}. All futures complete, and no thread remains, except that of a task
+     * which ignores its interrupt. Closing twice has no effect. On one of the node's own threads (in a state machine, a
+     * listener, or a stage of a future) it begins the closing and returns.
      */
     @Override
     public void close() {

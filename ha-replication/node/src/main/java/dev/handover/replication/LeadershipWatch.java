@@ -32,6 +32,7 @@ final class LeadershipWatch implements Registration {
     private final Semaphore changes = new Semaphore(0);
     private final Thread thread;
     private volatile boolean closed;
+    private volatile boolean finishing;
     private @Nullable Leadership told;
     private @Nullable Registration registration;
 
@@ -57,15 +58,18 @@ final class LeadershipWatch implements Registration {
 
     private void run() {
         try {
-            while (!closed) {
+            while (!closed && !finishing) {
                 changes.drainPermits();
                 Leadership now = leadership.of(log.status());
                 if (now instanceof Leadership.Leading leading) {
                     now = confirm(leading);
                 }
                 tell(now);
-                changes.tryAcquire(beliefNanos / CONFIRMATIONS, TimeUnit.NANOSECONDS); // a change ends the pause
+                if (!finishing) { // a change ends the pause
+                    changes.tryAcquire(beliefNanos / CONFIRMATIONS, TimeUnit.NANOSECONDS);
+                }
             }
+            tell(new Leadership.Unsure(Instant.now(), log.group() + ": the replica was closed"));
         } catch (InterruptedException e) {
             LOG.debug("{}: no longer watched", log.group(), e); // interrupted by close
         }
@@ -121,9 +125,20 @@ final class LeadershipWatch implements Registration {
         }
     }
 
+    /** Ends the watch after a last notification, because the replica has stopped. */
+    void finish() {
+        finishing = true;
+        changes.release();
+        end(false);
+    }
+
     @Override
     public void close() {
         closed = true;
+        end(true);
+    }
+
+    private void end(boolean interrupts) {
         Registration source = registration;
         if (source != null) {
             source.close();
@@ -131,7 +146,9 @@ final class LeadershipWatch implements Registration {
         if (Thread.currentThread() == thread || SystemExit.isCalledBy(thread)) { // the thread cannot end now
             return;
         }
-        thread.interrupt();
+        if (interrupts) {
+            thread.interrupt();
+        }
         try {
             thread.join(CLOSE_MILLIS);
         } catch (InterruptedException e) {

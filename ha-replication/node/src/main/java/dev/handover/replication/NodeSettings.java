@@ -184,9 +184,10 @@ abstract class NodeSettings {
     }
 
     /**
-     * Sets how long {@link HaNode#close} waits, for each group, until the other replicas have everything; default 2
-     * s, from 1 ms to 10 min. Too small: the last commands of this node end with an {@link
-     * dev.handover.OutcomeUnknownException}; too big: a stop takes long when another node does not answer.
+     * Sets how long {@link HaNode#close} waits, for each group, until leader tasks have ended, and again until the
+     * other replicas have everything; default 2 s, from 1 ms to 10 min. Too small: the last commands of this node end
+     * with an {@link dev.handover.OutcomeUnknownException}; too big: a stop takes long when another node does not
+     * answer.
      */
     public HaNode.Builder drainTimeout(Duration value) {
         drainTimeout = value;

@@ -52,6 +52,7 @@ final class NodeShutdown {
 
     /** Stops one group in order. Blocks, except on one of the node's own threads, where it only begins the stop. */
     void leave(Replica replica) {
+        replica.shutdown().leaderWork().closedByThisThread();
         ClosingThread.run(threadName(), !isOwnThread(), () -> {
             stopAndArchive(List.of(replica));
             leaveNow(replica);
@@ -66,7 +67,10 @@ final class NodeShutdown {
      * Stops the replicas in parallel, and archives what they know to be committed, because all nodes may be stopping.
      */
     private void stopAndArchive(Collection<Replica> leaving) {
-        leaving.stream().map(this::finishDelivery).toList().forEach(CompletableFuture::join);
+        List<CompletableFuture<Void>> deliveries =
+                leaving.stream().map(this::finishDelivery).toList();
+        endTasks(leaving, node.options().drainTimeout());
+        deliveries.forEach(CompletableFuture::join);
         List<Replica> inSync = leaving.stream()
                 .filter(replica -> replica.standing().isInSync(replica.self()))
                 .toList();
@@ -78,6 +82,27 @@ final class NodeShutdown {
             inSync.forEach(this::awaitStopped);
             archiver.finish(inSync.stream().map(Replica::group).toList(), ARCHIVE_MARGIN);
         }
+    }
+
+    /** Ends the leader tasks while their replicas still lead, so that they do not overlap with the next leader's. */
+    private static void endTasks(Collection<Replica> leaving, Duration patience) {
+        long deadlineNanos = System.nanoTime() + patience.toNanos();
+        leaving.forEach(replica -> replica.shutdown().leaderWork().endTasks());
+        leaving.forEach(replica -> replica.shutdown().leaderWork().awaitTasks(deadlineNanos));
+    }
+
+    /** Does the same for one replica without blocking. */
+    private CompletableFuture<Void> endTasksSoon(Replica replica, Duration timeout) {
+        LeaderWork work = replica.shutdown().leaderWork();
+        if (!work.hasTasks()) {
+            work.endTasks();
+            return CompletableFuture.completedFuture(null);
+        }
+        work.closedByThisThread();
+        Duration drainTimeout = node.options().drainTimeout();
+        Duration patience = timeout.compareTo(drainTimeout) < 0 ? timeout : drainTimeout;
+        return CompletableFuture.runAsync(
+                () -> endTasks(List.of(replica), patience), task -> ClosingThread.run(threadName(), false, task));
     }
 
     /**
@@ -95,6 +120,7 @@ final class NodeShutdown {
     private void leaveNow(Replica replica) {
         node.loop().run(replica.shutdown()::stop);
         awaitStopped(replica);
+        replica.shutdown().leaderWork().endListeners();
         if (node.remove(replica)) {
             release(replica);
             node.recorder().left(replica.group());
@@ -163,7 +189,9 @@ final class NodeShutdown {
         for (Replica replica : node.replicas()) {
             CompletableFuture<Void> done = new CompletableFuture<>();
             Runnable prepare = () -> replica.shutdown().prepareStop(done, timeout.toNanos());
-            all.add(finishDelivery(replica).thenCompose(finished -> {
+            CompletableFuture<Void> idle =
+                    CompletableFuture.allOf(finishDelivery(replica), endTasksSoon(replica, timeout));
+            all.add(idle.thenCompose(finished -> {
                 if (!node.loop().tryRun(prepare)) {
                     done.complete(null); // the node is closed
                 }
@@ -192,6 +220,7 @@ final class NodeShutdown {
      * Closes the node, or waits until another thread has closed it. On one of the node's own threads, it only begins.
      */
     void close() {
+        node.replicas().forEach(replica -> replica.shutdown().leaderWork().closedByThisThread());
         if (!closing.compareAndSet(false, true)) {
             if (!isOwnThread()) {
                 awaitClosed();

@@ -36,6 +36,7 @@ final class ReplicaShutdown {
     private final Stopping stopping;
     private final CompletableFuture<String> stopped = new CompletableFuture<>();
     private final ReplicaFaultedException threadLost;
+    private final LeaderWork leaderWork = new LeaderWork();
     private boolean partsEnded;
 
     /** Whether the replica has ended. A field, because the event loop reads it for each event. */
@@ -60,6 +61,11 @@ final class ReplicaShutdown {
         if (reason == null) {
             reason = threadLost;
         }
+    }
+
+    /** Returns the leader tasks and listeners, which end with the replica. Any thread. */
+    LeaderWork leaderWork() {
+        return leaderWork;
     }
 
     /** Completes with the reason when the replica has ended and its log may be closed. Any thread. */

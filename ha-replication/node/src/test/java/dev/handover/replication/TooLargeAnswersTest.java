@@ -1,0 +1,41 @@
+package dev.handover.replication;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.handover.replication.protocol.Message.Reply;
+import dev.handover.replication.protocol.Message.Status;
+import org.junit.jupiter.api.Test;
+
+class TooLargeAnswersTest {
+    @Test
+    void shouldReplaceAResultUnderATagThatOlderReleasesIgnore() {
+        long tag = MarkedAnswer.UNDERSTOOD | 7;
+        Reply original = new Reply(tag, Status.APPLIED, new byte[8], 12);
+
+        Reply replacement = OversizedReply.of(original, 5);
+
+        assertThat(replacement.tag()).isNotIn(tag, AnswerComparison.TAG);
+        assertThat(OversizedReply.is(original)).isFalse();
+        assertThat(OversizedReply.tagOf(replacement)).isEqualTo(tag);
+        assertThat(OversizedReply.exception("[g b]", replacement))
+                .hasMessageContainingAll("was applied at index 12", "has 8 bytes", "at most 5");
+        assertThat(OversizedReply.of(new Reply(7, Status.APPLIED, new byte[8], 12), 5))
+                .as("for a node of the first release")
+                .isNull();
+    }
+
+    @Test
+    void shouldCutOnlyTheLongLinesOfAnAnswerToATool() {
+        String status = "role=FAULTED\nfault=" + "\u20ac".repeat(20_000) + "\nfailedIndex=3";
+
+        String fitted = AdminText.fitted(status, 10_000);
+
+        assertThat(fitted.getBytes(UTF_8).length).isLessThanOrEqualTo(10_000);
+        assertThat(fitted)
+                .startsWith("role=FAULTED\nfault=\u20ac")
+                .endsWith("see the node's log)\nfailedIndex=3")
+                .contains("at most 10000");
+        assertThat(AdminText.fitted(status, 100_000)).isSameAs(status);
+    }
+}
