@@ -67,11 +67,22 @@ final class GroupsHealth implements CompositeHealthContributor {
 
     private HealthIndicator indicator(GroupId group) {
         return () -> node.status(group)
-                .map(status -> health(status, node.isConnectedWithLeader(group)))
+                .map(status -> withSite(health(status, node.isConnectedWithLeader(group)), group))
                 .orElseGet(() -> Health.unknown().build());
     }
 
-    private static Health health(GroupStatus status, boolean led) {
+    /** A problem between two sites is only a detail, because no restart of this instance would solve it. */
+    private Health withSite(Health.Builder health, GroupId group) {
+        node.siteStatus(group).ifPresent(site -> {
+            health.withDetail("site", site.state().id());
+            if (!site.isCurrent()) {
+                health.withDetail("siteProblem", site.detail());
+            }
+        });
+        return health.build();
+    }
+
+    private static Health.Builder health(GroupStatus status, boolean led) {
         Health.Builder health =
                 status.fault() == null ? Health.up() : Health.down().withDetail("fault", status.fault());
         if (status.stalled() != null) {
@@ -89,7 +100,6 @@ final class GroupsHealth implements CompositeHealthContributor {
                                     .map(node -> node.value())
                                     .toList());
         }
-        return health.withDetail("lag", Math.max(0, status.commitIndex() - status.appliedIndex()))
-                .build();
+        return health.withDetail("lag", Math.max(0, status.commitIndex() - status.appliedIndex()));
     }
 }

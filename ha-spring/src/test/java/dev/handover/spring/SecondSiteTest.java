@@ -29,6 +29,9 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** The health of an application on a site that follows. */
@@ -93,6 +96,9 @@ class SecondSiteTest {
                         "the silence is noticed",
                         () -> node.siteStatus(GROUP).orElseThrow().otherLeader() == null);
                 assertThat(isInSync(model)).isFalse();
+                Health health = ((HealthIndicator) new GroupsHealth(node).getContributor("orders")).health();
+                assertThat(health.getStatus()).isEqualTo(Status.UP);
+                assertThat(health.getDetails()).containsEntry("site", "follows").containsKey("siteProblem");
                 assertThatThrownBy(() -> node.log(GROUP)
                                 .orElseThrow()
                                 .awaitInSync(Duration.ofMillis(100))

@@ -224,10 +224,7 @@ final class StatusCommand {
     static List<String> problems(@Nullable Configuration stored, List<Status> replicas, StoreDescription store) {
         List<String> problems = new ArrayList<>();
         if (stored == null) {
-            problems.add(store.does("has", "have")
-                    + " no configuration of this group, though nodes keep it: it was wiped or restored"
-                    + " from an older state, or the group is about to begin");
-            return problems;
+            return problemsWithoutConfiguration(replicas, store);
         }
         if (MovedGroup.isMark(stored)) {
             problems.add("the group was " + stored.reason() + ": ask there");
@@ -243,10 +240,11 @@ final class StatusCommand {
                 break;
             }
         }
-        String leading = stored.followsOtherSite() ? problemOfCopy(replicas) : problemOfLeader(stored, replicas, store);
+        String leading = stored.followsOtherSite() ? "" : problemOfLeader(stored, replicas, store);
         if (!leading.isEmpty()) {
             problems.add(leading);
         }
+        problems.addAll(SiteProblems.of(stored, replicas));
         for (ReplicaId replica : stored.inSync()) {
             String problem = silenceOf(replica, replicas, store);
             if (!replica.equals(stored.leader()) && !problem.isEmpty()) {
@@ -279,13 +277,20 @@ final class StatusCommand {
         return problems;
     }
 
-    private static String problemOfCopy(List<Status> replicas) {
-        return !replicas.isEmpty()
-                        && replicas.stream()
-                                .allMatch(each -> each.field("site").equals("follows")
-                                        && !each.field("otherLeader").isEmpty())
-                ? ""
-                : "not all replicas copy from the other site; 'ha-admin site status' says why";
+    private static List<String> problemsWithoutConfiguration(List<Status> replicas, StoreDescription store) {
+        List<String> problems = new ArrayList<>();
+        replicas.stream()
+                .map(replica -> replica.field("waitsFor"))
+                .filter(reason -> !reason.isEmpty())
+                .distinct()
+                .forEach(problems::add);
+        if (problems.isEmpty()
+                || replicas.stream().anyMatch(replica -> !replica.field("fault").isEmpty())) {
+            problems.add(store.does("has", "have")
+                    + " no configuration of this group, though nodes keep it: it was wiped or restored"
+                    + " from an older state, or the group is about to begin");
+        }
+        return problems;
     }
 
     private static String problemOfLeader(Configuration stored, List<Status> replicas, StoreDescription store) {
@@ -331,7 +336,7 @@ final class StatusCommand {
                 ? new Answer().with("group", seen.group())
                 : Store.describe(seen.group(), seen.stored());
         if (seen.stored() != null) {
-            answer.with("missing", missing(seen.group(), seen.stored()));
+            answer.with("missing", missing(seen, seen.stored()));
             List<String> skipped = Store.answer(SkippedEntries.read(store, seen.group(), seen.stored()), store)
                     .list();
             if (!skipped.isEmpty()) {
@@ -359,12 +364,16 @@ final class StatusCommand {
                 .toList();
     }
 
-    /** Returns the nodes that have started with the group, have not been removed from it, and are not in sync. */
-    private List<NodeId> missing(GroupId group, Configuration stored) throws IOException {
-        return Store.answer(store.startedNodes(group), store).stream()
-                .filter(node -> !stored.isRemoved(node) && !stored.followsOtherSite())
-                .filter(node -> stored.inSync().stream()
-                        .noneMatch(replica -> replica.node().equals(node)))
+    /**
+     * Returns the nodes that have started with the group, have not been removed from it, and are not in sync. On a site
+     * that follows, a node counts as in sync if its copy is current.
+     */
+    private List<NodeId> missing(Seen seen, Configuration stored) throws IOException {
+        List<NodeId> present = stored.followsOtherSite()
+                ? SiteProblems.current(seen.replicas())
+                : stored.inSync().stream().map(ReplicaId::node).toList();
+        return Store.answer(store.startedNodes(seen.group()), store).stream()
+                .filter(node -> !stored.isRemoved(node) && !present.contains(node))
                 .toList();
     }
 
@@ -378,8 +387,9 @@ final class StatusCommand {
                 + (problem != null
                         ? problem
                         : status.field("role") + " in epoch " + status.field("epoch")
-                                + (status.field("site").equals("follows")
-                                        ? ", copies the other site (see 'ha-admin site status')"
+                                + (status.field("leader").equals(NodeId.OTHER_SITE.value())
+                                        ? (SiteProblems.isCurrent(status) ? ", copies" : ", is behind")
+                                                + " the other site (see 'ha-admin site status')"
                                         : status.is("inSync") ? ", in sync" : ", not in sync")
                                 + ", last " + status.field("lastIndex")
                                 + ", committed " + status.field("commitIndex")
@@ -399,6 +409,9 @@ final class StatusCommand {
                 .with("port", member.port())
                 .with("featureLevel", member.featureLevel())
                 .with("answers", problem == null);
+        if (!status.field("site").isEmpty()) {
+            answer.with("site", status.field("site"));
+        }
         return problem != null
                 ? answer.with("problem", problem)
                 : answer.with("role", status.field("role"))

@@ -66,6 +66,34 @@ class SiteCommandsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
+    void shouldNameTheCauseIfBothSitesAreTheFirstOrTheSecondIsAway() throws Exception {
+        String[] sites = TestNodes.voters("a", "b").split(",", -1);
+        String first = sites[0];
+        try (HaNode a = TestNodes.voter("a", first, directory.resolve("a"))
+                .otherSite(sites[1])
+                .start()) {
+            a.join(GROUP, command -> new byte[0]);
+            for (boolean isSecond : List.of(false, true)) {
+                try (HaNode b = TestNodes.voter("b", sites[1], directory.resolve("b"))
+                        .otherSite(first)
+                        .secondSite(isSecond)
+                        .start()) {
+                    b.join(GROUP, command -> new byte[0]);
+                    String wanted = isSecond ? "problems: []" : "secondSite is false on both sites";
+                    Ran status = Await.value(wanted, () -> admin(first, "status"), ran -> ran.out()
+                            .contains(wanted));
+                    assertThat(status.out()).doesNotContain("wiped");
+                }
+            }
+
+            Ran alone = Await.value("the second site is missed", () -> admin(first, "status"), ran -> ran.out()
+                    .contains("the other site does not answer"));
+            assertThat(alone.code()).isEqualTo(Admin.PROBLEMS);
+        }
+    }
+
+    @Test
     @Tag(Tier.LONG)
     void shouldNameAGroupThatNoNodeHasJoinedYet() throws Exception {
         String[] sites = TestNodes.voters("a", "b").split(",", -1);
@@ -88,6 +116,7 @@ class SiteCommandsTest {
             Await.until(
                     "the silence is a problem",
                     () -> admin(second, "status --group g").out().contains("not all replicas copy"));
+            assertThat(admin(second, "status --group g").out()).contains("missing: [b]");
             Await.until("g is taken over", () -> admin(second, "site take-over --confirm take-over")
                     .err()
                     .matches("(?s).*g: this site leads.*late: no running node.*Repeat the command.*"));

@@ -283,6 +283,10 @@ final class GroupArchiver {
     }
 
     ArchiveStatus status() {
+        Configuration configuration = source.configuration();
+        if (configuration != null && configuration.followsOtherSite()) { // the other site archives, so nothing is late
+            return new ArchiveStatus(source.group(), false, history.archivedTo(), null, null, null, 0, "", null);
+        }
         Instant now = Instant.now();
         long nanos = System.nanoTime();
         HistoryProgress progress = history;

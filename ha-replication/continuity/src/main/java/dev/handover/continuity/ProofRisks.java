@@ -36,7 +36,7 @@ final class ProofRisks {
             }
             DrillKind drill = DRILLS.get(proof.failure());
             if (proof.failure() == Failure.RESTORED) {
-                archiving.ifPresent(node -> risks.add(notRehearsed(node, proof)));
+                archiving.filter(node -> !onlyFollows(facts)).ifPresent(node -> risks.add(notRehearsed(node, proof)));
             } else if (drill != null) {
                 largest.filter(group -> facts.copies(group.getValue()).size() > 1)
                         .ifPresent(group -> risks.add(new Risk(
@@ -49,6 +49,12 @@ final class ProofRisks {
             }
         }
         return risks;
+    }
+
+    /** A site that follows writes no archive, so it cannot rehearse a restore. */
+    private static boolean onlyFollows(ClusterFacts facts) {
+        return !facts.configurations().isEmpty()
+                && facts.configurations().values().stream().allMatch(Configuration::followsOtherSite);
     }
 
     private static Optional<Risk> noArchive(List<Profile> nodes, Optional<Profile> archiving) {

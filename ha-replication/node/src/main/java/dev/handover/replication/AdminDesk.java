@@ -73,6 +73,7 @@ final class AdminDesk {
                         + "\ndraining=" + replica.node().isDraining()
                         + "\ndrills=true"
                         + site(replica)
+                        + waitsFor(replica)
                         + duplicates(replica.node())
                         + sharedArchive(replica)
                         + failure(replica));
@@ -99,7 +100,14 @@ final class AdminDesk {
             return "";
         }
         SiteStatus status = site.status();
-        return "\nsite=" + status.state().id() + "\notherLeader=" + Objects.toString(status.otherLeader(), "");
+        return "\nsite=" + status.state().id() + "\notherLeader=" + Objects.toString(status.otherLeader(), "") + "\n"
+                + text(Map.of("siteProblem", status.isCurrent() ? "" : status.detail()));
+    }
+
+    /** Returns why a new group does not begin yet, if it has to wait. */
+    private static String waitsFor(Replica replica) {
+        String reason = replica.storeClient().waitsFor();
+        return reason.isEmpty() ? "" : "\n" + text(Map.of("waitsFor", reason));
     }
 
     private static CompletableFuture<String> changeMembers(Replica replica, String member, boolean remove) {

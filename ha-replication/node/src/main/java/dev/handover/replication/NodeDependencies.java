@@ -40,8 +40,7 @@ final class NodeDependencies implements Supplier<List<Dependency>> {
         } else if (status.stalled() != null) {
             return log(group, State.DOWN, status.stalled());
         } else if (status.configuration() != null && status.configuration().followsOtherSite()) {
-            boolean isLed = node.isConnectedWithLeader(group);
-            return log(group, isLed ? State.UP : State.DOWN, "the other site " + (isLed ? "leads" : "is not heard"));
+            return copy(group);
         } else if (status.leader() == null || copies == null || !node.isConnectedWithLeader(group)) {
             return log(group, State.DOWN, "no leader is known");
         } else if (role != Role.LEADER && role != Role.FOLLOWER && role != Role.LEARNER) {
@@ -52,6 +51,16 @@ final class NodeDependencies implements Supplier<List<Dependency>> {
             case REFUSING -> log(group, State.DEGRADED, "commands are refused: too few replicas are in sync");
             case LAST_COPY, REDUCED -> log(group, State.DEGRADED, "not in sync: " + copies.missing());
         };
+    }
+
+    private Dependency copy(GroupId group) {
+        SiteStatus site = node.siteStatus(group).orElse(null);
+        if (site == null || site.otherLeader() == null) {
+            return log(group, State.DOWN, "the other site is not heard");
+        } else if (site.isCurrent()) {
+            return log(group, State.UP, "the other site leads");
+        }
+        return log(group, site.state() == SiteStatus.State.BLOCKED ? State.DOWN : State.DEGRADED, site.detail());
     }
 
     private static Dependency log(GroupId group, State state, String detail) {

@@ -154,9 +154,13 @@ final class ProfiledNode implements ProfileHost {
         SortedMap<GroupId, String> problems = new TreeMap<>();
         for (Replica replica : node.replicas()) {
             ReplicaSite site = replica.site();
-            String problem = site == null ? "" : SiteStatuses.problem(site.status());
-            if (!problem.isEmpty()) {
-                problems.put(replica.group(), problem);
+            Standing standing = replica.standing();
+            // A stopped replica of the leading site knows nothing of the copy, which the others go on supplying.
+            if (site != null && (standing.fault() == null || standing.followsOtherSite())) {
+                SiteStatus status = site.status();
+                if (!status.isCurrent()) {
+                    problems.put(replica.group(), status.detail());
+                }
             }
         }
         return problems;

@@ -165,23 +165,32 @@ final class ReplicaSite implements SitePeers.End {
     /** Any thread. */
     SiteStatus status() {
         Standing now = replica.standing();
-        Configuration configuration = now.configuration();
         if (now.fault() == null) {
             SiteStatus known = status;
-            SiteStart start = replica.node().siteStart();
-            String waitsFor = start == null || known.state() != State.UNKNOWN ? "" : start.waitsFor(replica.group());
+            String waitsFor = known.state() == State.UNKNOWN ? waitsFor() : "";
             return waitsFor.isEmpty() ? known : new SiteStatus(State.UNKNOWN, null, null, waitsFor);
         }
-        boolean hasLeft = configuration != null
-                && configuration.followsOtherSite()
-                && !configuration.lineage().equals(replica.lineage());
-        return new SiteStatus(hasLeft ? State.LEFT : State.UNKNOWN, null, null, now.fault());
+        return new SiteStatus(hasLeft(now.configuration()) ? State.LEFT : State.UNKNOWN, null, null, now.fault());
     }
 
-    /** Returns why this following replica does not copy, with the remedy; empty if it does. Any thread. */
+    /** Returns why the replica has not started; empty if that is not known. */
+    private String waitsFor() {
+        String storeTrouble = replica.node().storeTrouble();
+        if (!storeTrouble.isEmpty()) {
+            return "the replica starts when the configuration store of this site answers (" + storeTrouble + ")";
+        }
+        SiteStart start = replica.node().siteStart();
+        return start == null ? "" : start.waitsFor(replica.group());
+    }
+
+    private boolean hasLeft(@Nullable Configuration now) {
+        return now != null && now.followsOtherSite() && !now.lineage().equals(replica.lineage());
+    }
+
+    /** Returns why this following replica is not current, with the remedy; empty if it is. Any thread. */
     String awaited() {
         SiteStatus now = status;
-        return now.state() == State.FOLLOWS && now.otherLeader() != null ? "" : "This site follows: " + now.detail();
+        return now.isCurrent() ? "" : "This site follows: " + now.detail();
     }
 
     /** Any thread. */

@@ -55,6 +55,7 @@ final class SiteDesk {
         fields.put("state", status.state().id());
         fields.put("ageMillis", age == null ? "" : age.toMillis());
         fields.put("otherLeader", status.otherLeader() == null ? "" : status.otherLeader());
+        fields.put("current", status.isCurrent());
         fields.put("detail", status.detail());
         return fields;
     }

@@ -15,6 +15,18 @@ import org.jspecify.annotations.Nullable;
  * @param detail the state in words, with the remedy if something is wrong
  */
 public record SiteStatus(State state, @Nullable Duration age, @Nullable NodeId otherLeader, String detail) {
+    /** The greatest age of a copy that is current. */
+    static final Duration CURRENT = Duration.ofSeconds(10);
+
+    /**
+     * Returns whether the group is being copied, and the copy is at most ten seconds old. Otherwise, {@link #detail}
+     * has the cause and the remedy.
+     */
+    public boolean isCurrent() {
+        boolean copies = state == State.LEADS || state == State.FOLLOWS && otherLeader != null;
+        return copies && age != null && age.compareTo(CURRENT) <= 0;
+    }
+
     /** What this site does with the group. Later releases may add constants. */
     public enum State {
         /** The replica has not started, or has stopped. */
@@ -25,7 +37,7 @@ public record SiteStatus(State state, @Nullable Duration age, @Nullable NodeId o
         FOLLOWS,
         /** The group was given to one of the sites, which does not serve yet. */
         GIVEN,
-        /** Nothing is copied until a person acts. */
+        /** A replica copies nothing until a person acts. Both sites report it, and the one that leads still serves. */
         BLOCKED,
         /** This site has given way to the other one. The node follows after a restart. */
         LEFT;

@@ -12,15 +12,12 @@ import dev.handover.replication.SiteStatus.State;
 import dev.handover.replication.site.SiteLink;
 import dev.handover.replication.storage.OfflineLog;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -96,7 +93,7 @@ class SiteTakeOverTest {
             assertThat(sites.running.get("a1").journal().leadership).isEmpty();
 
             sites.crash(sites.home);
-            delete(sites.directoryOf("a1").getParent());
+            sites.deleteData("a1");
             sites.start(sites.home);
             assertThat(sites.read("a1")).containsExactly("copied", "new");
             sites.awaitState(sites.home, State.FOLLOWS);
@@ -109,21 +106,7 @@ class SiteTakeOverTest {
             sites.startBoth();
             sites.write("a1", "old");
             sites.read("b1");
-            sites.cutLink();
-            sites.crash(sites.home);
-            delete(sites.directoryOf("a1").getParent());
-            try (HaNode alone = HaNode.builder(NodeId.of("a1"))
-                    .voters("a1=memory:9749")
-                    .transport(sites.network.transportAt(9749))
-                    .dataDirectory(sites.directoryOf("a1").getParent())
-                    .start()) {
-                ReplicatedLog log = alone.join(TestCluster.GROUP, new TestCluster.SnapshotJournal());
-                for (String command : List.of("other", "history")) { // the same indexes and epochs as before
-                    log.submit(TestCluster.bytes(command)).get();
-                }
-            }
-            sites.start(sites.home);
-            sites.network.heal();
+            sites.replaceHistoryAtHome();
 
             sites.awaitState(sites.second, State.BLOCKED);
 
@@ -162,13 +145,5 @@ class SiteTakeOverTest {
                 .site();
         return site.request(link -> CompletableFuture.completedFuture(link.gate()))
                 .get();
-    }
-
-    private static void delete(Path tree) throws IOException {
-        try (Stream<Path> all = Files.walk(tree)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
     }
 }

@@ -9,8 +9,11 @@ import dev.handover.Role;
 import dev.handover.replication.SiteStatus.State;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.TestCluster.SnapshotJournal;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Two sites in one JVM, on real disks. The nodes of each site are its voters. */
 final class TwoSites implements AutoCloseable {
@@ -93,6 +97,33 @@ final class TwoSites implements AutoCloseable {
 
     void cutLink() {
         home.forEach(a -> second.forEach(b -> network.cut(NodeId.of(a), NodeId.of(b))));
+    }
+
+    void deleteData(String id) throws IOException {
+        try (Stream<Path> all = Files.walk(directory.resolve(id))) {
+            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(path);
+            }
+        }
+    }
+
+    /** Lets a first site of one node begin again empty, without the other one, and then connects both. */
+    void replaceHistoryAtHome() throws Exception {
+        cutLink();
+        crash(home);
+        deleteData("a1");
+        try (HaNode alone = HaNode.builder(NodeId.of("a1"))
+                .voters(list(home))
+                .transport(network.transportAt(port("a1")))
+                .dataDirectory(directory.resolve("a1"))
+                .start()) {
+            ReplicatedLog log = alone.join(GROUP, new SnapshotJournal());
+            for (String command : List.of("other", "history")) { // the same indexes and epochs as before
+                log.submit(bytes(command)).get();
+            }
+        }
+        start(home);
+        network.heal();
     }
 
     SiteStatus status(String id) {

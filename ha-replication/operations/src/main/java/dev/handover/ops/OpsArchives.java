@@ -1,5 +1,6 @@
 package dev.handover.ops;
 
+import dev.handover.GroupId;
 import dev.handover.archive.ArchiveStatus;
 import dev.handover.replication.HaNode;
 import java.time.Duration;
@@ -24,9 +25,15 @@ final class OpsArchives {
     /** Returns one item for each group that this node archives. */
     static List<OpsItem> items(HaNode node) {
         return node.groups().stream()
-                .map(group -> node.archiveStatus(group).map(OpsArchives::item).orElse(null))
+                .map(group -> node.archiveStatus(group)
+                        .map(status -> OpsSites.follows(node, group) ? paused(group) : item(status))
+                        .orElse(null))
                 .filter(Objects::nonNull)
                 .toList();
+    }
+
+    private static OpsItem paused(GroupId group) {
+        return new OpsItem(KIND, group.value(), OpsLevel.OK, "not written while this site follows", new TreeMap<>());
     }
 
     static OpsItem item(ArchiveStatus status) {

@@ -293,7 +293,7 @@ public final class OpsHealth {
                         : "node " + node.id() + " has no '" + name + "', only " + names));
     }
 
-    private static @Nullable String notInSync(ReplicatedLog log) {
+    private @Nullable String notInSync(ReplicatedLog log) {
         GroupStatus status = log.status();
         Configuration now = status.configuration();
         if (now != null && now.followsOtherSite()) { // all are learners there; the confirmation shows the state
@@ -304,7 +304,7 @@ public final class OpsHealth {
         return member && follows ? null : situation(log);
     }
 
-    private static String situation(ReplicatedLog log) {
+    private String situation(ReplicatedLog log) {
         GroupStatus status = log.status();
         String line = log.group() + "/" + status.self().node() + " "
                 + status.role().name().toLowerCase(Locale.ROOT) + " epoch=" + status.epoch() + " leader="
@@ -312,7 +312,12 @@ public final class OpsHealth {
         if (status.stalled() != null) {
             return line + ": " + status.stalled();
         }
-        return status.fault() == null ? line : line + " fault=" + status.fault();
+        if (status.fault() != null) {
+            return line + " fault=" + status.fault();
+        }
+        return OpsSites.obstacle(node, log.group())
+                .map(why -> line + " (" + why + ")")
+                .orElse(line);
     }
 
     private static String reason(@Nullable Throwable failure) {

@@ -10,9 +10,15 @@ import org.jspecify.annotations.Nullable;
  * @param copy null if the node has no running replica
  * @param serves whether its replica leads, and has committed its barrier
  * @param parting last entry before the turn in which its site leads; -1 if that is not known
+ * @param blocked whether its replica copies nothing until a person acts (W3, W4). Preview 3 does not report it
  */
-public record Report(Site site, @Nullable Copy copy, boolean serves, long parting) {
+public record Report(Site site, @Nullable Copy copy, boolean serves, long parting, boolean blocked) {
     private static final UUID NONE = new UUID(0, 0);
+
+    /** Creates the report of a replica that is not blocked. */
+    public Report(Site site, @Nullable Copy copy, boolean serves, long parting) {
+        this(site, copy, serves, parting, false);
+    }
 
     /**
      * The group's configuration on the node's site.

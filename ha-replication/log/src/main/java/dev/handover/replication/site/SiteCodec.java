@@ -51,9 +51,9 @@ public final class SiteCodec {
     public static byte[] encode(SiteMessage message) {
         ByteBuffer out;
         if (message instanceof Ask ask) {
-            out = put(begin(ASK, ask, 0).put((byte) WISHES.indexOf(ask.wish())), ask.report());
+            out = putLast(begin(ASK, ask, 0).put((byte) WISHES.indexOf(ask.wish())), ask.report());
         } else if (message instanceof Tell tell) {
-            out = put(begin(TELL, tell, 0), tell.report());
+            out = putLast(begin(TELL, tell, 0), tell.report());
         } else if (message instanceof Proof proof) {
             out = put(begin(PROOF, proof, 0), proof.lineage()).putLong(proof.index());
         } else if (message instanceof Pull pull) {
@@ -104,8 +104,8 @@ public final class SiteCodec {
             int type = in.get();
             long id = in.getLong();
             return switch (type) {
-                case ASK -> new Ask(id, oneOf(WISHES, in), report(in));
-                case TELL -> new Tell(id, report(in));
+                case ASK -> new Ask(id, oneOf(WISHES, in), lastReport(in));
+                case TELL -> new Tell(id, lastReport(in));
                 case PROOF -> new Proof(id, uuid(in), in.getLong());
                 case PULL -> new Pull(id, in.getLong(), in.getLong(), in.getLong(), uuid(in), flag(in));
                 case ENTRIES -> new Entries(id, report(in), words(in), entries(in));
@@ -144,6 +144,16 @@ public final class SiteCodec {
             out.putInt(copy.minInSync()).putLong(copy.ageMillis()).putLong(copy.silentMillis());
         }
         return put(out, report.serves()).putLong(report.parting());
+    }
+
+    /** Writes a report at the end of a message, where a field that preview 3 does not know can follow. */
+    private static ByteBuffer putLast(ByteBuffer out, Report report) {
+        return put(put(out, report), report.blocked());
+    }
+
+    private static Report lastReport(ByteBuffer in) {
+        Report read = report(in);
+        return new Report(read.site(), read.copy(), read.serves(), read.parting(), in.hasRemaining() && flag(in));
     }
 
     private static Report report(ByteBuffer in) {

@@ -127,7 +127,12 @@ public final class SiteLink {
                 completeness.ageMillis(),
                 state.silentMillis());
         boolean serves = core.role() == Role.LEADER && !now.followsOtherSite() && !givingWay.yields();
-        return new Report(Report.Site.of(second, now), copy, serves, parting.index());
+        return new Report(
+                Report.Site.of(second, now),
+                copy,
+                serves,
+                parting.index(),
+                !blocked().isEmpty());
     }
 
     /** Returns the reports that nodes of the other site have sent within the last seconds. */

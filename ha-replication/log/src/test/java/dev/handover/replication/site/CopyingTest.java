@@ -36,6 +36,10 @@ class CopyingTest {
         world.mend();
         world.pass(2000);
         assertThat(world.home.nodes).noneMatch(node -> node.link.blocked().isEmpty());
+        assertThat(world.second.nodes.get(2).link.otherSite().values())
+                .as("what the leading site has heard")
+                .hasSize(3)
+                .allMatch(Report::blocked);
         world.cutLink();
         compactWithoutBacklog();
         world.second.nodes.forEach(SimNode::crash);

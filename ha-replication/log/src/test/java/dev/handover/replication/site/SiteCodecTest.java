@@ -57,7 +57,10 @@ class SiteCodecTest {
         Random random = new Random(1);
         for (int i = 0; i < bytes.length; i++) {
             byte[] cut = Arrays.copyOf(bytes, i);
-            assertThatIllegalArgumentException().isThrownBy(() -> SiteCodec.decode(cut));
+            boolean endsWithReport = message instanceof SiteMessage.Ask || message instanceof SiteMessage.Tell;
+            if (!endsWithReport || i < bytes.length - 1) {
+                assertThatIllegalArgumentException().isThrownBy(() -> SiteCodec.decode(cut));
+            }
             byte[] damaged = bytes.clone();
             damaged[i] ^= (byte) (1 + random.nextInt(255));
             Throwable thrown = catchThrowable(() -> SiteCodec.decode(damaged));
@@ -65,6 +68,15 @@ class SiteCodecTest {
                     .as("byte %d: %s", i, thrown)
                     .isTrue();
         }
+    }
+
+    @Test
+    void shouldAppendWhetherACopyIsBlockedToTheFormatOfPreview3() {
+        Report blocked = new Report(REPORT.site(), REPORT.copy(), REPORT.serves(), REPORT.parting(), true);
+        byte[] bytes = SiteCodec.encode(new SiteMessage.Tell(1, blocked));
+
+        assertThat(SiteCodec.decode(bytes)).isEqualTo(new SiteMessage.Tell(1, blocked));
+        assertThat(SiteCodec.decode(Arrays.copyOf(bytes, bytes.length - 1))).isEqualTo(new SiteMessage.Tell(1, REPORT));
     }
 
     @Test
