@@ -33,13 +33,25 @@ import org.jspecify.annotations.Nullable;
 public interface Codec<T extends @Nullable Object> {
     /**
      * Returns a codec that stores values as text in UTF-8, for example {@code Codec.text(BigDecimal::toString,
-     * BigDecimal::new)} or {@code Codec.text(String::valueOf, Long::valueOf)}.
+     * BigDecimal::new)} or {@code Codec.text(String::valueOf, Long::valueOf)}. It refuses text with half of a surrogate
+     * pair, which UTF-8 cannot represent. {@code parse} must restore what {@code print} was given; that is not checked.
      */
     static <T> Codec<T> text(Function<? super T, String> print, Function<String, T> parse) {
         return new Codec<>() {
             @Override
             public byte[] encode(T value) {
-                return print.apply(value).getBytes(StandardCharsets.UTF_8);
+                String text = print.apply(value);
+                int index = 0;
+                while (index < text.length()) {
+                    int codePoint = text.codePointAt(index);
+                    if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) {
+                        throw new IllegalArgumentException("the text has half of a surrogate pair at index " + index
+                                + ", which UTF-8 would store as '?'. Cut text only between code points, and store"
+                                + " binary data as Base64");
+                    }
+                    index += Character.charCount(codePoint);
+                }
+                return text.getBytes(StandardCharsets.UTF_8);
             }
 
             @Override
@@ -50,7 +62,7 @@ public interface Codec<T extends @Nullable Object> {
     }
 
     /**
-     * Returns the bytes of a value.
+     * Returns the bytes of a value. A value that {@link #decode} would not restore should be refused.
      *
      * @param value never null, because a null result of a state machine needs no codec
      * @throws IOException if the value cannot be encoded; any {@link RuntimeException} means the same
