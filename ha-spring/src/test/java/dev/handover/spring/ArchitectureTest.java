@@ -1,6 +1,7 @@
 package dev.handover.spring;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import dev.handover.HouseRules;
@@ -12,6 +13,17 @@ class ArchitectureTest {
     @Test
     void shouldKeepTheRulesOfTheHouse() {
         HouseRules.check(classes);
+    }
+
+    @Test
+    void shouldLetTheCodecWorkWithoutSpring() {
+        noClasses()
+                .that()
+                .resideInAPackage("dev.handover.spring.jackson")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.springframework..")
+                .check(classes);
     }
 
     @Test

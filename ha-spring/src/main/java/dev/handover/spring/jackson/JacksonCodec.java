@@ -1,13 +1,11 @@
 package dev.handover.spring.jackson;
 
 import dev.handover.replication.typed.Codec;
+import dev.handover.spring.jackson.JsonFormats.Format;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.type.TypeReference;
-import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.ObjectReader;
-import tools.jackson.databind.ObjectWriter;
-import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -26,6 +24,10 @@ import tools.jackson.databind.json.JsonMapper;
  * Codec<OrderCommand> codec = JacksonCodec.of(OrderCommand.class);
  * }</pre>
  *
+ * <p>A value is read as it was written, or it is refused: {@link #encode} reads its JSON again and compares the result
+ * with the value, field by field. Fields that are {@code transient} or have {@code @JsonIgnore} are left out. A
+ * collection may come back in another implementation, and a set or map in another order.
+ *
  * <p>Releases that add or remove fields can read each other's values as follows:
  *
  * <ul>
@@ -41,17 +43,17 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class JacksonCodec<T> implements Codec<T> {
     private static final JsonMapper DEFAULT = new JsonMapper();
+    private static final JsonFormats DEFAULT_FORMATS = new JsonFormats(DEFAULT);
 
-    private final ObjectReader reader;
-    private final ObjectWriter writer;
+    private final JsonFormats formats;
+    private final JavaType type;
+    private final Format plain;
+    private volatile @Nullable Format exact;
 
-    private JacksonCodec(ObjectMapper mapper, JavaType type) {
-        reader = mapper.readerFor(type)
-                .without(
-                        DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
-                        DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
-                        DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
-        writer = mapper.writerFor(type).with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
+    private JacksonCodec(JsonFormats formats, JavaType type) {
+        this.formats = formats;
+        this.type = type;
+        plain = formats.plain(type);
     }
 
     /**
@@ -59,35 +61,56 @@ public final class JacksonCodec<T> implements Codec<T> {
      * change of the application's web interface does not change what is in the log.
      */
     public static <T> JacksonCodec<T> of(Class<T> type) {
-        return of(type, DEFAULT);
+        return new JacksonCodec<>(DEFAULT_FORMATS, DEFAULT.constructType(type));
     }
 
     /** Returns a codec with Jackson's defaults for a generic type, such as {@code List<Order>}. */
     public static <T> JacksonCodec<T> of(TypeReference<T> type) {
-        return new JacksonCodec<>(DEFAULT, DEFAULT.constructType(type));
+        return new JacksonCodec<>(DEFAULT_FORMATS, DEFAULT.constructType(type));
     }
 
     /**
      * Returns a codec that uses the application's own mapper, for instance because of its modules. The mapper's
      * settings then become part of the log's format. They must be the same on every node, and every later change of
-     * them must be able to read the existing log.
+     * them must be able to read the existing log. Create such a codec once and keep it.
      */
     public static <T> JacksonCodec<T> of(Class<T> type, ObjectMapper mapper) {
-        return new JacksonCodec<>(mapper, mapper.constructType(type));
+        return new JacksonCodec<>(new JsonFormats(mapper), mapper.constructType(type));
     }
 
+    /**
+     * Returns the JSON of a value.
+     *
+     * @throws IllegalArgumentException if the JSON would be read as another value, or could not be read. The message
+     *     names the field and the remedy
+     */
     @Override
     public byte[] encode(T value) {
-        return writer.writeValueAsBytes(value);
+        byte[] bytes = plain.write(value);
+        if (plain.preserves(value, bytes)) {
+            return bytes;
+        }
+        Format last = formats.hasExact() ? exact() : plain;
+        bytes = last.write(value);
+        last.check(value, bytes);
+        return bytes;
     }
 
     @Override
     public T decode(byte[] bytes) {
-        return reader.readValue(bytes);
+        return (formats.isExact(bytes) ? exact() : plain).reader().readValue(bytes);
+    }
+
+    private Format exact() {
+        Format known = exact;
+        if (known == null) {
+            exact = known = formats.exact(type);
+        }
+        return known;
     }
 
     @Override
     public String toString() {
-        return "JacksonCodec[" + reader.getValueType() + "]";
+        return "JacksonCodec[" + type + "]";
     }
 }

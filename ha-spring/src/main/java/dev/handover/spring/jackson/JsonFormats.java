@@ -1,0 +1,120 @@
+package dev.handover.spring.jackson;
+
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.cfg.DateTimeFeature;
+
+/**
+ * The two formats in which the values of one mapper are stored.
+ *
+ * <ul>
+ *   <li>The <em>plain</em> format has the mapper's own settings. It is used for every value that it preserves.
+ *   <li>The <em>exact</em> format also preserves time zones, offsets and final fields. Its JSON is followed by a tab,
+ *       which other readers, such as earlier releases, skip.
+ * </ul>
+ *
+ * <p>JSON without the tab is never read in the exact format. A command in an existing log would otherwise change its
+ * meaning, and a replica that replays it would differ from one that has a snapshot.
+ */
+final class JsonFormats {
+    private static final byte EXACT = '\t';
+
+    private final ObjectMapper plain;
+    private final ValueShapes shapes;
+    private volatile @Nullable ObjectMapper exact;
+
+    JsonFormats(ObjectMapper mapper) {
+        plain = mapper;
+        shapes = new ValueShapes(mapper);
+    }
+
+    /** Reads and writes one type in one format. */
+    record Format(ObjectReader reader, ObjectWriter writer, boolean isMarked, ValueShapes shapes) {
+        byte[] write(Object value) {
+            byte[] json = writer.writeValueAsBytes(value);
+            if (!isMarked) {
+                return json;
+            }
+            byte[] marked = Arrays.copyOf(json, json.length + 1);
+            marked[json.length] = EXACT;
+            return marked;
+        }
+
+        /** Returns whether the bytes would be read as this value. */
+        boolean preserves(Object value, byte[] bytes) {
+            try {
+                return new ValueComparison(shapes).between(value, reader.readValue(bytes)) == null;
+            } catch (JacksonException e) {
+                return false; // check reports the reason
+            }
+        }
+
+        /** Throws an {@link IllegalArgumentException} unless the bytes would be read as this value. */
+        void check(Object value, byte[] bytes) {
+            Object read;
+            try {
+                read = reader.readValue(bytes);
+            } catch (JacksonException e) {
+                throw new IllegalArgumentException(
+                        "Jackson can write this " + value.getClass().getName() + ", but cannot read it again: "
+                                + e.getOriginalMessage()
+                                + ". Use a record, or give the class a constructor with @JsonCreator. An interface or"
+                                + " abstract class needs @JsonTypeInfo",
+                        e);
+            }
+            ValueComparison.Difference difference = new ValueComparison(shapes).between(value, read);
+            if (difference != null) {
+                throw new IllegalArgumentException(difference.describe(value));
+            }
+        }
+    }
+
+    Format plain(JavaType type) {
+        return format(plain, type, false);
+    }
+
+    /** Returns whether the mapper writes JSON. Binary formats, such as CBOR, allow no mark. */
+    boolean hasExact() {
+        return plain.tokenStreamFactory() instanceof JsonFactory;
+    }
+
+    boolean isExact(byte[] bytes) {
+        return bytes.length > 0 && bytes[bytes.length - 1] == EXACT && hasExact();
+    }
+
+    /** Returns the exact format. Its mapper is created at the first call, because most applications never need it. */
+    Format exact(JavaType type) {
+        if (exact == null) {
+            exact = plain.rebuild()
+                    .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
+                    .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
+                    .disable(
+                            DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE,
+                            DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                    .build();
+        }
+        return format(Objects.requireNonNull(exact), type, true);
+    }
+
+    private Format format(ObjectMapper mapper, JavaType type, boolean isMarked) {
+        return new Format(
+                mapper.readerFor(type)
+                        .without(
+                                DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+                                DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
+                                DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES),
+                mapper.writerFor(type).with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS),
+                isMarked,
+                shapes);
+    }
+}
