@@ -10,6 +10,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +66,8 @@ final class CatchUpJob {
     private @Nullable Ended ended;
     private Instant notBefore = Instant.MIN;
     private boolean storeFails;
+    private @Nullable CompletableFuture<?> probe;
+    private Instant probed = Instant.EPOCH;
 
     CatchUpJob(
             String name,
@@ -90,11 +93,16 @@ final class CatchUpJob {
         }
         try {
             if (leadership.current() instanceof Leadership.Leading leading) {
+                if (storeFails && !storeAnswersAgain()) {
+                    return;
+                }
                 check(leading);
             }
             storeFails = false;
+            probe = null;
         } catch (StoreException e) {
             known = null;
+            probe = null;
             if (!storeFails) {
                 LOG.warn("{} waits, because the record of its runs cannot be used: {}", name, e.getMessage());
             }
@@ -102,6 +110,22 @@ final class CatchUpJob {
         } finally {
             lock.unlock();
         }
+    }
+
+    /**
+     * Returns whether the store has answered a read since it failed. Does not wait, because other jobs may need the
+     * scheduler's thread.
+     */
+    private boolean storeAnswersAgain() {
+        CompletableFuture<?> asked = probe;
+        Instant now = clock.instant();
+        if (asked == null
+                || asked.isCompletedExceptionally()
+                || (!asked.isDone() && Duration.between(probed, now).abs().compareTo(PATIENCE) > 0)) {
+            probe = asked = ask(() -> store.read(name));
+            probed = now;
+        }
+        return asked.isDone() && !asked.isCompletedExceptionally();
     }
 
     private void check(Leadership.Leading leading) {
@@ -247,7 +271,7 @@ final class CatchUpJob {
 
     private static <T> T answer(Supplier<CompletableFuture<T>> question) {
         try {
-            return question.get().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            return ask(question).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             throw new StoreException(String.valueOf(e.getCause()));
         } catch (TimeoutException e) {
@@ -255,6 +279,14 @@ final class CatchUpJob {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoreException("this thread was interrupted");
+        } catch (CancellationException e) {
+            throw new StoreException("the store has cancelled the request");
+        }
+    }
+
+    private static <T> CompletableFuture<T> ask(Supplier<CompletableFuture<T>> question) {
+        try {
+            return question.get();
         } catch (IllegalStateException | UnsupportedOperationException e) {
             throw new StoreException(String.valueOf(e.getMessage())); // for example, the store is closed
         }

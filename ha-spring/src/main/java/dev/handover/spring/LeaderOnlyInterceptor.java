@@ -19,6 +19,14 @@ import org.springframework.scheduling.annotation.Scheduled;
 final class LeaderOnlyInterceptor implements MethodInterceptor {
     private static final Logger LOG = Loggers.of(LeaderOnlyInterceptor.class);
 
+    /** The method that fails on this thread where it would otherwise be skipped. */
+    private static final ThreadLocal<@Nullable Method> REQUIRED = new ThreadLocal<>();
+
+    /** A call of a bean's proxy. */
+    interface Call {
+        void run() throws Throwable;
+    }
+
     /** Counts the calls. */
     interface Counts {
         void count(String name, String method, boolean ran);
@@ -30,6 +38,16 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     LeaderOnlyInterceptor(Supplier<LeadershipSources> sources, Supplier<Counts> counts) {
         this.sources = sources;
         this.counts = counts;
+    }
+
+    /** Makes a call in which this method throws a {@link NotLeaderException} instead of being skipped. */
+    static void withoutSkipping(Method method, Call call) throws Throwable {
+        REQUIRED.set(method);
+        try {
+            call.run();
+        } finally {
+            REQUIRED.remove();
+        }
     }
 
     @Override
@@ -60,7 +78,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     private static @Nullable Object elsewhere(LeaderOnly rule, LeaderCall call) {
         Class<?> type = call.method().getReturnType();
         NotLeaderException failure = call.elsewhere();
-        if (type == void.class && !rule.refuse()) {
+        if (type == void.class && !rule.refuse() && !call.method().equals(REQUIRED.get())) {
             LOG.debug("skipped: {}", failure.getMessage());
             return null;
         }

@@ -3,13 +3,13 @@ package dev.handover.spring;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordStore;
 import dev.handover.replication.HaNode;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Clock;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
@@ -18,11 +18,14 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.scheduling.SchedulingAwareRunnable;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.config.TaskManagementConfigUtils;
+import org.springframework.scheduling.support.DefaultScheduledTaskObservationConvention;
+import org.springframework.scheduling.support.ScheduledTaskObservationContext;
+import org.springframework.scheduling.support.ScheduledTaskObservationDocumentation;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringValueResolver;
 
@@ -31,10 +34,18 @@ import org.springframework.util.StringValueResolver;
  * as a parameter. Those with {@link CatchUp} are checked every second instead of being called by their schedule.
  */
 final class LeaderOnlyScheduling extends ScheduledAnnotationBeanPostProcessor {
+    private final ScheduledTaskRegistrar registrar;
     private @Nullable BeanFactory beans;
     private @Nullable StringValueResolver resolver;
 
-    LeaderOnlyScheduling() {}
+    LeaderOnlyScheduling() {
+        this(new EverySecond.Registrar());
+    }
+
+    private LeaderOnlyScheduling(ScheduledTaskRegistrar registrar) {
+        super(registrar);
+        this.registrar = registrar;
+    }
 
     @Override
     public void setBeanFactory(BeanFactory factory) {
@@ -54,10 +65,7 @@ final class LeaderOnlyScheduling extends ScheduledAnnotationBeanPostProcessor {
         if (annotation == null) {
             super.processScheduled(scheduled, method, bean);
         } else if (rule(method, annotation) != null) {
-            Map<String, Object> everySecond =
-                    Map.of("fixedDelay", 1L, "timeUnit", TimeUnit.SECONDS, "scheduler", scheduled.scheduler());
-            super.processScheduled(
-                    AnnotationUtils.synthesizeAnnotation(everySecond, Scheduled.class, method), method, bean);
+            super.processScheduled(EverySecond.insteadOf(scheduled), method, bean);
         }
     }
 
@@ -77,12 +85,18 @@ final class LeaderOnlyScheduling extends ScheduledAnnotationBeanPostProcessor {
         if (!ours && rule == null) {
             return super.createRunnable(target, method, qualifier);
         }
-        Job job = new Job(target, AopUtils.selectInvocableMethod(method, target.getClass()), method, qualifier);
+        Method invocable = AopUtils.selectInvocableMethod(method, target.getClass());
+        Job job = new Job(target, invocable, method, qualifier, registrar);
         return rule == null ? job : new DueRuns(job, rule, Objects.requireNonNull(beans));
     }
 
     /** Calls the bean's proxy, which fills in the arguments. */
-    private record Job(Object target, Method invocable, Method method, @Nullable String qualifier)
+    private record Job(
+            Object target,
+            Method invocable,
+            Method method,
+            @Nullable String qualifier,
+            ScheduledTaskRegistrar registrar)
             implements SchedulingAwareRunnable {
         @Override
         public @Nullable String getQualifier() {
@@ -98,8 +112,26 @@ final class LeaderOnlyScheduling extends ScheduledAnnotationBeanPostProcessor {
             }
         }
 
-        /** Calls the method and throws its exceptions unchanged. */
-        void call(@Nullable ScheduledRun run) throws Throwable {
+        /** Carries out a run of a {@link CatchUp} job. It must not count as finished if the method was skipped. */
+        void carryOut(ScheduledRun run) throws Throwable {
+            LeaderOnlyInterceptor.withoutSkipping(method, () -> call(run));
+        }
+
+        /** Calls the method in the observation of Spring's own tasks, and throws its exceptions unchanged. */
+        private void call(@Nullable ScheduledRun run) throws Throwable {
+            ScheduledTaskObservationContext context = new ScheduledTaskObservationContext(target, method);
+            Observation observation = ScheduledTaskObservationDocumentation.TASKS_SCHEDULED_EXECUTION.observation(
+                    null,
+                    new DefaultScheduledTaskObservationConvention(),
+                    () -> context,
+                    Objects.requireNonNullElse(registrar.getObservationRegistry(), ObservationRegistry.NOOP));
+            observation.observeChecked(() -> {
+                invoke(run);
+                context.setComplete(true);
+            });
+        }
+
+        private void invoke(@Nullable ScheduledRun run) throws Throwable {
             try {
                 ReflectionUtils.makeAccessible(invocable);
                 invocable.invoke(target, LeadershipArguments.placeholders(method, run));
@@ -149,7 +181,7 @@ final class LeaderOnlyScheduling extends ScheduledAnnotationBeanPostProcessor {
         private Runnable prepare() {
             LeadershipSources sources = beans.getBean(LeadershipSources.class);
             if (sources.runsEverywhere()) {
-                return new UnrecordedRuns(rule.schedule(), Clock.systemUTC(), job::call)::check;
+                return new UnrecordedRuns(rule.schedule(), Clock.systemUTC(), job::carryOut)::check;
             }
             HandoverProperties properties =
                     beans.getBeanProvider(HandoverProperties.class).getIfAvailable();
@@ -164,7 +196,7 @@ final class LeaderOnlyScheduling extends ScheduledAnnotationBeanPostProcessor {
                     leadership.source(),
                     records(),
                     Clock.systemUTC(),
-                    job::call)::check;
+                    job::carryOut)::check;
         }
 
         /** Returns the records of the node if the nodes keep them, and otherwise those of the application's store. */

@@ -5,15 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.coordination.RecordStore;
+import dev.handover.coordination.VersionedRecord;
 import dev.handover.replication.InMemoryConfigurationStore;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,6 +28,8 @@ import org.junit.jupiter.api.Timeout;
 /** Two instances, of which one leads, and a job at 2 am. */
 @Timeout(60)
 class CatchUpJobTest {
+    private static final String NAME = "job:orders:shop.Billing.bill";
+
     private final InMemoryConfigurationStore memory = new InMemoryConfigurationStore();
     private final List<String> runs = new CopyOnWriteArrayList<>();
     private Instant now = Instant.parse("2026-06-01T12:00:00Z");
@@ -48,7 +57,7 @@ class CatchUpJobTest {
 
         CatchUpJob job(String cron, CatchUpJob.Work carriesOut) {
             return new CatchUpJob(
-                    "job:orders:shop.Billing.bill",
+                    NAME,
                     RunSchedule.of(cron, "UTC"),
                     Duration.ofHours(6),
                     throne,
@@ -194,12 +203,44 @@ class CatchUpJobTest {
         at("02T02:00");
         at("02T02:01");
         memory.reachable(true);
-        at("02T02:02");
-        at("02T02:03");
+        Await.until("the end is recorded", () -> {
+            at("02T02:02");
+            byte[] stored =
+                    Await.get(b.store.records().read(NAME)).orElseThrow().content();
+            return RunRecord.decode(stored).state() == RunRecord.State.DONE;
+        });
         b.throne.give(2);
         a.throne.take();
         at("02T02:04");
         assertThat(runs).containsExactly("a 2026-06-02 1");
+    }
+
+    /** Spring Boot's scheduler has one thread for all jobs. */
+    @Test
+    @Timeout(20) // less than a check would wait for the store
+    void shouldNotHoldItsThreadWhileTheStoreIsAway() {
+        AtomicInteger reads = new AtomicInteger();
+        CompletableFuture<Optional<VersionedRecord>> silence = new CompletableFuture<>();
+        InvocationHandler away = (proxy, method, arguments) -> switch (reads.incrementAndGet()) {
+            case 1 -> CompletableFuture.failedFuture(new IllegalStateException("no answer"));
+            case 2 -> silence;
+            default -> method.invoke(a.store.records(), arguments);
+        };
+        RecordStore store = (RecordStore)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {RecordStore.class}, away);
+        CatchUpJob job = new CatchUpJob(
+                NAME, RunSchedule.of("0 0 2 * * *", "UTC"), Duration.ofHours(6), a.throne, store, new Now(), run -> {});
+        a.throne.give(1);
+        for (int i = 0; i < 5; i++) {
+            job.check();
+        }
+        assertThat(reads).hasValue(2);
+
+        silence.completeExceptionally(new IllegalStateException("no answer"));
+        Await.until("the store is used again", () -> {
+            job.check();
+            return Await.get(a.store.records().read(NAME)).isPresent();
+        });
     }
 
     @Test
