@@ -2,24 +2,48 @@ package dev.handover.spring;
 
 import dev.handover.logging.Loggers;
 import dev.handover.shared.SharedState;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
+import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Lookup;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringUtils;
 
 /**
- * Creates the {@link SharedState} bean at the start if a bean that is created later will need it, as with
- * {@code spring.main.lazy-initialization}. Otherwise only instances that have served such a request would have a copy,
- * and the others could not take over.
+ * Creates the {@link SharedState} bean at the start if a bean will need it later, as with
+ * {@code spring.main.lazy-initialization} or an {@code ObjectProvider}. Otherwise only instances that have served such
+ * a request would have a copy, and the others could not take over.
  */
 final class LazySharedStateUsers implements SmartInitializingSingleton {
     private static final Logger LOG = Loggers.of(LazySharedStateUsers.class);
+
+    /** Annotations of injected members. They are named, because those of Jakarta may not be on the class path. */
+    private static final List<String> INJECTING = List.of(
+            Autowired.class.getName(), Value.class.getName(), "jakarta.inject.Inject", "jakarta.annotation.Resource");
+
+    /** Generic types in which Spring injects beans. */
+    private static final List<Class<?>> WRAPPERS =
+            List.of(ObjectFactory.class, Optional.class, Collection.class, Map.class);
 
     private final ConfigurableListableBeanFactory beans;
     private final String sharedState;
@@ -36,7 +60,7 @@ final class LazySharedStateUsers implements SmartInitializingSingleton {
             return;
         }
         for (String name : beans.getBeanDefinitionNames()) {
-            if (!beans.containsSingleton(name) && needsSharedState(name)) {
+            if (needsSharedState(name)) {
                 beans.getBean(sharedState);
                 return;
             }
@@ -49,30 +73,77 @@ final class LazySharedStateUsers implements SmartInitializingSingleton {
             return false;
         }
         try {
-            return injected(name, definition).contains(SharedState.class);
+            return injects(name, definition);
         } catch (RuntimeException | LinkageError e) { // must not prevent a start that works without this bean
             LOG.debug("The class of bean '{}' cannot be inspected", name, e);
             return false;
         }
     }
 
-    /** Returns the types of a bean's parameters, and of its fields and setters with {@link Autowired}. */
-    private List<Class<?>> injected(String name, RootBeanDefinition definition) {
-        Class<?> type = beans.getType(name, false); // resolves the factory method
-        List<Executable> called = new ArrayList<>();
-        List<Class<?>> types = new ArrayList<>();
+    private boolean injects(String name, RootBeanDefinition definition) {
+        Set<Class<?>> classes = new LinkedHashSet<>();
+        Class<?> exposed = beans.getType(name, false); // resolves the factory method
+        if (exposed != null) {
+            classes.add(ClassUtils.getUserClass(exposed));
+        }
+        // The exposed type is not the bean's own class if it is a proxy, or the product of a FactoryBean.
+        List<Executable> creators = new ArrayList<>();
+        Class<?> declared = definition.hasBeanClass() ? definition.getBeanClass() : exposed;
         Method factory = definition.getResolvedFactoryMethod();
         if (factory != null) {
-            called.add(factory);
-        } else if (type != null) {
-            called.addAll(List.of(type.getDeclaredConstructors()));
+            creators.add(factory);
+            classes.add(factory.getReturnType());
+        } else if (declared != null) {
+            Class<?> own = ClassUtils.getUserClass(declared);
+            creators.addAll(List.of(own.getDeclaredConstructors()));
+            classes.add(own);
         }
-        if (type != null) {
-            ReflectionUtils.doWithMethods(type, called::add, method -> method.isAnnotationPresent(Autowired.class));
-            ReflectionUtils.doWithFields(
-                    type, field -> types.add(field.getType()), field -> field.isAnnotationPresent(Autowired.class));
+        boolean exists = beans.containsSingleton(name);
+        return creators.stream().anyMatch(creator -> takes(creator, exists))
+                || classes.stream().anyMatch(type -> hasInjectedMember(type, definition, exists));
+    }
+
+    private static boolean hasInjectedMember(Class<?> type, RootBeanDefinition definition, boolean exists) {
+        List<AnnotatedElement> found = new ArrayList<>();
+        ReflectionUtils.doWithFields(
+                type, found::add, field -> isNeed(field.getGenericType(), exists) && isInjected(field));
+        ReflectionUtils.doWithMethods(
+                type,
+                found::add,
+                method -> (takes(method, exists) && (isInjected(method) || isSetBy(definition, method)))
+                        || (method.getReturnType() == SharedState.class && method.isAnnotationPresent(Lookup.class)));
+        return !found.isEmpty();
+    }
+
+    private static boolean takes(Executable called, boolean exists) {
+        return Arrays.stream(called.getGenericParameterTypes()).anyMatch(type -> isNeed(type, exists));
+    }
+
+    /**
+     * Returns whether an injected value of this type will need the shared state.
+     *
+     * @param exists whether the bean was created already. What it takes directly was then something else, or nothing
+     */
+    private static boolean isNeed(Type declared, boolean exists) {
+        if (declared instanceof Class<?>) {
+            return !exists && (declared == SharedState.class || declared == SharedState[].class);
         }
-        called.forEach(one -> types.addAll(List.of(one.getParameterTypes())));
-        return types;
+        ResolvableType type = ResolvableType.forType(declared);
+        Class<?> raw = type.toClass();
+        boolean isWrapper = raw.getName().equals("jakarta.inject.Provider")
+                || WRAPPERS.stream().anyMatch(wrapper -> wrapper.isAssignableFrom(raw));
+        return isWrapper && Stream.of(type.resolveGenerics()).anyMatch(SharedState.class::equals);
+    }
+
+    private static boolean isInjected(AnnotatedElement member) {
+        return INJECTING.stream().anyMatch(MergedAnnotations.from(member)::isPresent);
+    }
+
+    /** Returns whether the definition calls this setter, as one in XML can. */
+    private static boolean isSetBy(RootBeanDefinition definition, Method method) {
+        String name = method.getName();
+        return name.startsWith("set")
+                && (definition.getResolvedAutowireMode() == RootBeanDefinition.AUTOWIRE_BY_TYPE
+                        || definition.getPropertyValues().contains(StringUtils.uncapitalize(name.substring(3))));
     }
 }
