@@ -19,8 +19,13 @@ final class PageSource {
 
     /** Returns the text of the first block that begins with these words. */
     static String block(String language, String begin) throws IOException {
+        return block("spring.md", language, begin);
+    }
+
+    /** Does the same for another page. */
+    static String block(String page, String language, String begin) throws IOException {
         Matcher block = Pattern.compile("```" + language + "\n(" + Pattern.quote(begin) + ".*?)```", Pattern.DOTALL)
-                .matcher(ProjectFiles.page("spring.md"));
+                .matcher(ProjectFiles.page(page));
         assertThat(block.find()).as("the example '%s' on the page", begin).isTrue();
         return block.group(1);
     }

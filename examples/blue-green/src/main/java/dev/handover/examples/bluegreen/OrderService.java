@@ -309,6 +309,7 @@ final class OrderService implements AutoCloseable, BlueGreenHooks {
     public static void main(String[] words) {
         int code = 0;
         try (OrderService service = new OrderService(Options.parse(words))) {
+            Runtime.getRuntime().addShutdownHook(new Thread(service.node::close)); // on SIGTERM, hands over first
             System.out.println(service.ready());
             System.out.flush();
             while (System.in.read() >= 0) {

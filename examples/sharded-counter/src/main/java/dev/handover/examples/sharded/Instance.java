@@ -62,6 +62,7 @@ final class Instance {
                         .stateMachines(partition -> new Counters())
                         .delay(Duration.ofMillis(Long.parseLong(arguments[5])))
                         .start()) {
+            Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // on SIGTERM, hands over first
             counters.awaitInSync(Duration.ofMinutes(1)).get();
             http.setExecutor(threads);
             http.createContext("/", new Instance(counters)::serve);
