@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     this node became responsible, the time since then; the real age is this or more. Null if nothing is known yet
  * @param shared which other cluster archives a group with the same name in the same place, and what to do; empty if
  *     none is known. Only the node that uploads knows it
+ * @param interval the setting {@link ArchiveSettings#interval}: an age up to it is normal
  */
 public record ArchiveStatus(
         GroupId group,
@@ -34,7 +35,34 @@ public record ArchiveStatus(
         int damaged,
         String problem,
         @Nullable Duration age,
-        String shared) {
+        String shared,
+        Duration interval) {
+    /** Creates the status of an archive with an interval of one second. */
+    public ArchiveStatus(
+            GroupId group,
+            boolean uploads,
+            long archivedIndex,
+            @Nullable Long behind,
+            @Nullable Instant restorableSince,
+            @Nullable Instant completeUntil,
+            int damaged,
+            String problem,
+            @Nullable Duration age,
+            String shared) {
+        this(
+                group,
+                uploads,
+                archivedIndex,
+                behind,
+                restorableSince,
+                completeUntil,
+                damaged,
+                problem,
+                age,
+                shared,
+                Duration.ofSeconds(1));
+    }
+
     /** Creates the status of an archive that no other cluster uses. */
     public ArchiveStatus(
             GroupId group,

@@ -255,10 +255,11 @@ final class GroupArchiver {
             progress.complete(nowNanos); // so that the next entry is not taken for an old one
         }
         long lag = progress.isIdle() ? 0 : nowNanos - later(progress.completeNanos(), current.sinceNanos());
-        if (!toldBehind && lag > BEHIND_NANOS) {
+        long overdue = lag - group.settings().interval().toNanos();
+        if (!toldBehind && overdue > BEHIND_NANOS) {
             toldBehind = true;
             tell(ArchiveStep.BEHIND, progress.archivedTo(), describeLag(progress, TimeUnit.NANOSECONDS.toSeconds(lag)));
-        } else if (toldBehind && lag < BEHIND_NANOS / 2) {
+        } else if (toldBehind && overdue < BEHIND_NANOS / 2) {
             toldBehind = false;
             tell(ArchiveStep.CAUGHT_UP, progress.archivedTo(), "everything is archived again");
         }
@@ -315,6 +316,7 @@ final class GroupArchiver {
                 upkeep.damaged(),
                 problem.isEmpty() ? upkeep.problem() : problem,
                 age,
-                upkeep.shared());
+                upkeep.shared(),
+                group.settings().interval());
     }
 }

@@ -27,7 +27,7 @@ class GroupArchiverTest {
     private final MemoryStore store = new MemoryStore();
     private final List<HaEvent.Archive> events = new ArrayList<>();
     private final AtomicLong clock = new AtomicLong(System.nanoTime());
-    private final ArchiveSettings settings = ArchiveSettings.of(store).withRetention(Duration.ofDays(30));
+    private ArchiveSettings settings = ArchiveSettings.of(store).withRetention(Duration.ofDays(30));
 
     private final ArchiveMemory memory = new ArchiveMemory(10_000);
 
@@ -445,5 +445,20 @@ class GroupArchiverTest {
         assertThat(history().manifests()).hasSize(3);
         assertThat(archiver.upkeep().problem()).isEmpty();
         assertArchived(51, newest);
+    }
+
+    @Test
+    void shouldNotBeBehindWithinItsInterval() throws IOException {
+        settings = settings.withInterval(Duration.ofMinutes(10));
+        FakeSource source = new FakeSource("a");
+        source.commit(10);
+        store.away = true;
+        GroupArchiver archiver = archiver(source);
+
+        archiver.checkLag(System.nanoTime() + TimeUnit.MINUTES.toNanos(5));
+        assertThat(steps()).isEmpty();
+        archiver.checkLag(System.nanoTime() + TimeUnit.MINUTES.toNanos(11));
+        assertThat(steps()).containsExactly(ArchiveStep.BEHIND);
+        assertThat(archiver.status().interval()).hasMinutes(10);
     }
 }

@@ -150,6 +150,12 @@ enum HandoverMeter {
             "age of the newest state that can be restored, or time without an answer of the archive's store since the start; 0 if that is the present one; only with an archive",
             "group",
             "node"),
+    ARCHIVE_INTERVAL(
+            "handover.archive.interval",
+            "seconds",
+            "the setting interval: an age up to it is normal; only with an archive",
+            "group",
+            "node"),
     ARCHIVE_DAMAGED(
             "handover.archive.damaged",
             "objects",

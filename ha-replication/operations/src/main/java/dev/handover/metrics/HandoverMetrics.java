@@ -142,6 +142,7 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
                 meters.add(archive(owner, HandoverMeter.ARCHIVE_BEHIND, tags, group, OfGroup::entriesBehind));
                 meters.add(archive(owner, HandoverMeter.ARCHIVE_DAMAGED, tags, group, ArchiveStatus::damaged));
                 meters.add(archive(owner, HandoverMeter.ARCHIVE_AGE, tags, group, OfGroup::ageSeconds));
+                meters.add(archive(owner, HandoverMeter.ARCHIVE_INTERVAL, tags, group, OfGroup::intervalSeconds));
                 meters.add(archive(
                         owner,
                         HandoverMeter.ARCHIVE_SHARED,
@@ -169,6 +170,10 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
         private static double ageSeconds(ArchiveStatus status) {
             Duration age = status.age();
             return age == null ? Double.NaN : age.toMillis() / 1000.0;
+        }
+
+        private static double intervalSeconds(ArchiveStatus status) {
+            return status.interval().toMillis() / 1000.0;
         }
 
         private static Gauge archive(

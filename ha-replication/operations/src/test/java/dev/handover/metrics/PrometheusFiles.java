@@ -73,7 +73,9 @@ final class PrometheusFiles {
                         "the log of the node names cause and remedy; docs/recovery.md, messages"),
                 new Alert(
                         "HandoverReplicasDiffer",
-                        "increase(" + name(HandoverMeter.REPLICAS_DIFFER) + "[1h]) > 0",
+                        // a finding before the first scrape is no increase
+                        "increase(%1$s[1h]) > 0 or (%1$s > 0 unless last_over_time(%1$s[1d] offset 1h))"
+                                .formatted(name(HandoverMeter.REPLICAS_DIFFER)),
                         "0s",
                         "critical",
                         "replicas of {{ $labels.group }} differ, as its leader {{ $labels.node }} has found",
@@ -170,7 +172,12 @@ final class PrometheusFiles {
                                 + "of a node names them"),
                 new Alert(
                         "HandoverArchiveBehind",
-                        "min" + cluster + "(" + name(HandoverMeter.ARCHIVE_AGE) + ") > 60", // the others know less
+                        // the other nodes know less than the one that uploads; earlier releases have no interval
+                        "%1$s > 60 unless %1$s <= 60 + max%2$s(%3$s)"
+                                .formatted(
+                                        "min" + cluster + "(" + name(HandoverMeter.ARCHIVE_AGE) + ")",
+                                        cluster,
+                                        name(HandoverMeter.ARCHIVE_INTERVAL)),
                         "0s",
                         "warning",
                         "the newest entries of {{ $labels.group }} are not archived",
@@ -304,13 +311,16 @@ final class PrometheusFiles {
                         "look at what listens to HaNode.events()"));
     }
 
-    /** The windows of the nodes, for the events of all nodes together. One node has to see three bad events. */
+    /**
+     * The windows of the nodes, for the events of all nodes together. One node has to see three bad events. With a low
+     * target, a rate would need more than all events to be bad, so 90 % are enough.
+     */
     private static String burns(String rate, String longWindow, String shortWindow) {
         String by = " by (cluster, namespace, job, budget) ";
         String all = name(HandoverMeter.BUDGET_EVENTS);
         String bad = all + "{outcome=\"bad\"}";
         String exceeds = "sum" + by + "(increase(" + bad + "[%1$s])) / sum" + by + "(increase(" + all + "[%1$s])) > "
-                + rate + " * (1 - max" + by + "(" + name(HandoverMeter.BUDGET_TARGET) + "))";
+                + "clamp_max(" + rate + " * (1 - max" + by + "(" + name(HandoverMeter.BUDGET_TARGET) + ")), 0.9)";
         return "(" + exceeds.formatted(longWindow) + " and " + exceeds.formatted(shortWindow) + " and max" + by
                 + "(increase(" + bad + "[" + longWindow + "])) > 2.5)";
     }
