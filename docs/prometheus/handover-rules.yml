@@ -27,13 +27,13 @@ groups:
           summary: "{{ $labels.group }} can commit nothing: its leader {{ $labels.node }} waits for a replica that does not answer, or for its disk"
           remedy: "the log of that node names what has to come back, the configuration store or a node; restart nothing before"
       - alert: HandoverNoLeader
-        expr: max by (group) (max by (cluster, namespace, job, group) (last_over_time(handover_leads[1d])) * 0 unless max by (cluster, namespace, job, group) (handover_leads == 1) unless max by (cluster, namespace, job, group) (handover_stalled == 1) unless max by (cluster, namespace, job, group) (handover_site_leads == 0 and handover_site_age_seconds < 10))
+        expr: max by (group) (max by (cluster, namespace, job, group) (last_over_time(handover_leads[1d])) * 0 unless max by (cluster, namespace, job, group) (handover_leads == 1) unless max by (cluster, namespace, job, group) (handover_stalled == 1) unless max by (cluster, namespace, job, group) (handover_site_leads == 0 and handover_site_age_seconds < 10) unless max by (cluster, namespace, job, group) (handover_site_other_leads == 1))
         for: 10s
         labels:
           severity: critical
         annotations:
           summary: "nobody leads {{ $labels.group }}"
-          remedy: "is an in-sync node up, does the configuration store answer? docs/monitoring.md"
+          remedy: "is an in-sync node up, does the configuration store answer, or the other site? docs/monitoring.md"
       - alert: HandoverWritesRefused
         expr: (handover_redundancy and handover_leads == 1) == 0
         for: 10s
@@ -171,7 +171,7 @@ groups:
           summary: "partitions {{ $labels.partitions }} have not come to rest for a quarter of an hour, as {{ $labels.node }} sees it"
           remedy: "the PartitionBalance events tell who is awaited, what is refused and what goes to and fro; docs/partitions.md"
       - alert: HandoverProofMissing
-        expr: min by (cluster, namespace, job, failure) (handover_proof_good) == 0
+        expr: min by (cluster, namespace, job, failure) (handover_proof_good) == 0 unless on (cluster, namespace, job) max by (cluster, namespace, job) (handover_site_leads) == 0
         for: 1h
         labels:
           severity: warning

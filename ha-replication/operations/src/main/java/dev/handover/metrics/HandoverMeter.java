@@ -245,6 +245,8 @@ enum HandoverMeter {
             "largest difference between the clocks of two nodes; 0 while that is a second at most",
             "node"),
     SITE_LEADS("handover.site.leads", "", "1 if this site leads the group, 0 if it follows", "group", "node"),
+    SITE_OTHER_LEADS(
+            "handover.site.other.leads", "", "1 if this node hears a leader of the other site", "group", "node"),
     SITE_AGE(
             "handover.site.age",
             "seconds",

@@ -26,6 +26,8 @@ final class SiteMeters {
         Map<HandoverMeter, ToDoubleBiFunction<HaNode, SiteStatus>> values = Map.of(
                 HandoverMeter.SITE_LEADS,
                 (it, status) -> status.state() == State.UNKNOWN ? Double.NaN : leads(it, group),
+                HandoverMeter.SITE_OTHER_LEADS,
+                (it, status) -> status.otherLeader() == null ? 0 : 1,
                 HandoverMeter.SITE_AGE,
                 (it, status) -> ageSeconds(status),
                 HandoverMeter.SITE_BLOCKED,

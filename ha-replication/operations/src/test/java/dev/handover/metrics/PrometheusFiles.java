@@ -96,11 +96,13 @@ final class PrometheusFiles {
                         "max by (group) (max" + cluster + "(last_over_time(" + leads + "[1d])) * 0 unless max" + cluster
                                 + "(" + leads + " == 1) unless max" + cluster + "(" + name(HandoverMeter.STALLED)
                                 + " == 1) unless max" + cluster + "(" + name(HandoverMeter.SITE_LEADS) + " == 0 and "
-                                + name(HandoverMeter.SITE_AGE) + " < 10))", // the other site leads
+                                + name(HandoverMeter.SITE_AGE)
+                                + " < 10)" // how preview 3 shows that the other site leads
+                                + " unless max" + cluster + "(" + name(HandoverMeter.SITE_OTHER_LEADS) + " == 1))",
                         "10s",
                         "critical",
                         "nobody leads {{ $labels.group }}",
-                        "is an in-sync node up, does the configuration store answer? docs/monitoring.md"),
+                        "is an in-sync node up, does the configuration store answer, or the other site? docs/monitoring.md"),
                 new Alert(
                         "HandoverWritesRefused",
                         "(" + redundancy + ") == 0",
@@ -235,7 +237,10 @@ final class PrometheusFiles {
                         "the PartitionBalance events tell who is awaited, what is refused and what goes to and fro; docs/partitions.md"),
                 new Alert(
                         "HandoverProofMissing",
-                        "min by (cluster, namespace, job, failure) (" + name(HandoverMeter.PROOF_GOOD) + ") == 0",
+                        "min by (cluster, namespace, job, failure) (" + name(HandoverMeter.PROOF_GOOD) + ") == 0"
+                                // a site that only follows cannot drill
+                                + " unless on (cluster, namespace, job) max" + nodes + "("
+                                + name(HandoverMeter.SITE_LEADS) + ") == 0",
                         "1h",
                         "warning",
                         "the last proof of surviving '{{ $labels.failure }}' is too old (90 days, or "

@@ -61,7 +61,7 @@ class PrometheusFilesTest {
                         "HandoverNoLeader",
                         "{severity: critical, group: g}",
                         "nobody leads g",
-                        "is an in-sync node up, does the configuration store answer? docs/monitoring.md")
+                        "is an in-sync node up, does the configuration store answer, or the other site? docs/monitoring.md")
                 + fires(
                         "90s",
                         "HandoverReplicaFaulted",
@@ -105,7 +105,7 @@ class PrometheusFilesTest {
     private static String noLeader(String group) {
         return "          - exp_labels: {severity: critical, group: " + group
                 + "}\n            exp_annotations: {summary: \"nobody leads " + group
-                + "\", remedy: \"is an in-sync node up, does the configuration store answer? docs/monitoring.md\"}\n";
+                + "\", remedy: \"is an in-sync node up, does the configuration store answer, or the other site? docs/monitoring.md\"}\n";
     }
 
     @Test
@@ -197,7 +197,7 @@ class PrometheusFilesTest {
                         "HandoverNoLeader",
                         "{severity: critical, group: g}",
                         "nobody leads g",
-                        "is an in-sync node up, does the configuration store answer? docs/monitoring.md");
+                        "is an in-sync node up, does the configuration store answer, or the other site? docs/monitoring.md");
         testRules(test);
     }
 
@@ -325,6 +325,29 @@ class PrometheusFilesTest {
                         "{severity: warning, group: g}",
                         "the following site has no recent copy of g",
                         "ha-admin site status on both sites; docs/second-site.md");
+        testRules(test);
+    }
+
+    @Test
+    @Tag(Tier.SYSTEM)
+    void shouldMissNoLeaderAndNoProofOnAFollowingSiteWhoseCopyIsBlocked() throws Exception {
+        String proof = PrometheusFiles.name(HandoverMeter.PROOF_GOOD);
+        String test = "rule_files: [" + PrometheusFiles.RULES.toAbsolutePath().normalize() + "]\n"
+                + "evaluation_interval: 1m\ntests:\n  - interval: 1m\n    input_series:\n"
+                + series(HandoverMeter.SERVES, "g", "b", "0x90")
+                + series(HandoverMeter.SITE_LEADS, "g", "b", "0x90")
+                + series(HandoverMeter.SITE_OTHER_LEADS, "g", "b", "1x90")
+                + series(HandoverMeter.SITE_AGE, "g", "b", "0+60x90")
+                + series(HandoverMeter.SITE_BLOCKED, "g", "b", "1x90")
+                + series(proof + "{failure=\"killed\", node=\"b\"}", "0x90")
+                + "    alert_rule_test:\n"
+                + none("80m", "HandoverNoLeader") + none("80m", "HandoverProofMissing")
+                + fires(
+                        "80m",
+                        "HandoverSiteBlocked",
+                        "{severity: critical, group: g}",
+                        "g is not copied between the sites, or its switch has not ended",
+                        "ha-admin site status names the remedy; docs/second-site.md");
         testRules(test);
     }
 

@@ -73,6 +73,7 @@ class SitesShownTest {
             }
             assertThat(gauge(leading, "handover.site.leads")).isOne();
             assertThat(gauge(following, "handover.site.leads")).isZero();
+            Await.until("the leader is heard", () -> gauge(following, "handover.site.other.leads") == 1);
             assertThat(ready(following).detail()).contains("This may be the better copy");
             assertThat(following.continuity().dependencies().list())
                     .filteredOn(dependency -> dependency.kind() == Dependency.Kind.LOG)
