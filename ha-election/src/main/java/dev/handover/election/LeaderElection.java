@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The leader owns the ephemeral znode {@code PATH/leader}. It is created in one transaction with the next epoch, so
  * no two leaders have the same epoch. Epochs only grow, also when the znodes were deleted and created again. If
- * ZooKeeper has lost all data, the application supplies the highest epoch that it knows ({@link Builder#epochFloor}).
+ * ZooKeeper has lost its data or has an old state, they grow as long as clocks are right: a candidate that has not seen
+ * the last leader begins above the milliseconds since 1970. {@link Builder#epochFloor} does not depend on clocks.
  *
  * <p>A leader is valid ({@link Leadership.Leading#isValid()}) for half of the session time-out after the last write
  * that a majority of the ZooKeeper servers has committed. No other candidate leads before that time is over, even if

@@ -149,7 +149,9 @@ final class LeadershipBid {
             return;
         }
         long highest = Math.max(Math.max(seen.epoch(), seenEpoch), Math.max(floor, seen.created()));
-        long epoch = 1 + highest;
+        // Only a candidate that has seen the last leader knows that ZooKeeper has not lost later epochs.
+        boolean isHighest = ledChange >= 0 && seen.epoch() >= seenEpoch;
+        long epoch = 1 + (isHighest ? highest : Math.max(highest, System.currentTimeMillis()));
         LivenessPort liveness = state.settings.liveness();
         int timeoutMillis = state.connection.timeoutMillis();
         Takeover takeover = Takeover.of(

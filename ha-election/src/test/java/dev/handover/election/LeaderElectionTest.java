@@ -155,6 +155,20 @@ class LeaderElectionTest {
         assertThat(awaitLeading(c).epoch()).isGreaterThan(1L << 60);
     }
 
+    @Test
+    void shouldGrowTheEpochWhenZooKeeperHasAnOldStateAndNoCandidateRemembers() throws Exception {
+        CuratorFramework admin = ensemble.client();
+        LeaderElection a = candidate("a");
+        awaitLeading(a);
+        a.close();
+        byte[] backup = admin.getData().forPath("/jobs/billing");
+        LeaderElection b = candidate("b");
+        long lost = awaitLeading(b).epoch();
+        b.close();
+        admin.setData().forPath("/jobs/billing", backup);
+        assertThat(awaitLeading(candidate("c")).epoch()).isGreaterThan(lost);
+    }
+
     private LeaderElection fast(CuratorFramework with, String name, int priority) throws Exception {
         return ensemble.start(LeaderElection.builder(with, "/jobs/billing")
                 .candidate(name)
