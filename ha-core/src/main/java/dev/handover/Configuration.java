@@ -9,7 +9,7 @@ import java.util.UUID;
  * by one. Later releases may add components.
  *
  * @param lineage id of the group's history; changed only by an operator's forced recovery
- * @param epoch fencing token, which starts at 1 and grows by one with every change
+ * @param epoch fencing token, which starts at 1 and grows by one with every change; it jumps for a new history
  * @param leader the one replica that may append in this epoch; always in {@code inSync}
  * @param inSync the in-sync set: sorted, without duplicates, never empty
  * @param minInSync writes are refused while the in-sync set is smaller; at least 1

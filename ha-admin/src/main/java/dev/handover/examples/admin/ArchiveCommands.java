@@ -163,7 +163,14 @@ final class ArchiveCommands {
             plan.warnings().forEach(warning -> output.say("Warning: " + warning + "."));
             checkChoice(plan);
             plan.check(directory);
-            confirm(plan, store.description());
+            RecoveryAdvice advice = new RecoveryAdvice(arguments, output);
+            boolean isWarned = advice.announce(
+                    plan.firstEpoch(),
+                    plan.otherSite().orElseGet(() -> advice.publishedOtherSite(store)),
+                    plan.replaced().isEmpty());
+            if (isWarned || plan.replaced().isPresent()) { // otherwise no copy is known that could have more
+                confirm(plan, store.description());
+            }
             RestoreResult result = plan.carryOut(directory, new ArchiveProgress("restored", output));
             output.print(Store.describe(group, result.configuration())
                     .with("node", result.node())
@@ -174,7 +181,7 @@ final class ArchiveCommands {
                     .with("lostMillisAtLeast", result.loss().duration().toMillis())
                     .with("tookMillis", result.took().toMillis()));
             output.say("Done. Start node " + result.node() + " with the data directory "
-                    + result.dataDirectory().toAbsolutePath() + ". Start all others with empty ones.");
+                    + result.dataDirectory().toAbsolutePath() + ". " + RecoveryAdvice.onOtherNodes(group));
             return ExitCode.DONE;
         } catch (RestoreRefusedException e) {
             throw new RefusedException(String.valueOf(e.getMessage()));
@@ -213,6 +220,9 @@ final class ArchiveCommands {
                 .keys(keys())
                 .stopped(RecoveryCommands.addresses(arguments, "--stopped"))
                 .timeout(Store.PATIENCE);
+        if (arguments.has(SiteCommands.OTHER_SITE_WAS_LOST)) {
+            restore.otherSiteWasLost();
+        }
         String node = arguments.get("--node");
         if (node != null) {
             restore.node(NodeId.of(node));
@@ -267,23 +277,10 @@ final class ArchiveCommands {
         }
     }
 
-    /** Asks for a confirmation if there is data to lose. There is none with a new store, which knows no copies. */
     private void confirm(RestorePlan plan, StoreDescription store) throws IOException, RefusedException {
-        if (plan.replaced().isEmpty()) {
-            return;
-        }
         String given = arguments.get(CONFIRMATION);
         if (given == null) {
-            Configuration present = plan.replaced().get();
-            output.say(
-                    present.lineage().equals(plan.lineage())
-                            ? store.does("knows", "know") + " this group: " + present.inSync()
-                                    + " have everything that was acknowledged. If one of their data directories is left,"
-                                    + " start its node instead, because it is refused afterwards."
-                            : store.does("knows", "know") + " another history of this group, " + present.lineage()
-                                    + " of "
-                                    + present.inSync() + ". The restore replaces it: what was written only there is"
-                                    + " lost, and its data directories are refused afterwards.");
+            plan.replaced().ifPresent(present -> output.say(replacing(present, plan, store)));
             output.say("Type the group's name to go on:");
             given = Objects.requireNonNullElse(in.readLine(), "").strip();
         }
@@ -291,6 +288,16 @@ final class ArchiveCommands {
             throw new RefusedException(
                     "'" + given + "' is not the group's name, " + plan.group() + "; nothing was changed");
         }
+    }
+
+    private static String replacing(Configuration present, RestorePlan plan, StoreDescription store) {
+        return present.lineage().equals(plan.lineage())
+                ? store.does("knows", "know") + " this group: " + present.inSync()
+                        + " have everything that was acknowledged. If one of their data directories is left,"
+                        + " start its node instead, because it is refused afterwards."
+                : store.does("knows", "know") + " another history of this group, " + present.lineage() + " of "
+                        + present.inSync() + ". The restore replaces it: what was written only there is"
+                        + " lost, and its data directories are refused afterwards.";
     }
 
     private ArchiveStore store() throws IOException {

@@ -37,7 +37,8 @@ final class Commands {
             of("--yes-i-lose-data", "GROUP", "the group's name, instead of being asked for it");
 
     private static final CommandOption SITE_LOST = flag(
-            SiteCommands.OTHER_SITE_WAS_LOST, "also for a group that this site follows; the other site then gives way");
+            SiteCommands.OTHER_SITE_WAS_LOST,
+            "the other site is lost for good: epochs continue above its own, also for a group that this site follows");
 
     private static final CommandOption VOTERS = of(
             "--voters",
@@ -231,8 +232,8 @@ final class Commands {
                     "keeps a node out of a group until it is admitted again",
                     "Asks the leader. The node may run, or be dead for long. It is refused for the leader itself (transfer"
                             + " first), for a node that has never started with the group, and if fewer than minInSync replicas"
-                            + " would be left in sync. Afterwards stop the node and delete its directory; while it runs it tells"
-                            + " its callers that it was removed.",
+                            + " would be left in sync. Afterwards stop the node and delete the group's directory, but not"
+                            + " _voter or other groups; while it runs it tells its callers that it was removed.",
                     all(List.of(GROUP, required("--node", NODE, "the node to remove")), CLUSTER)),
             new Command(
                     "member admit",
@@ -313,9 +314,10 @@ final class Commands {
             new Command(
                     "archive restore",
                     "makes a node's data directory from an archive, when all copies are lost",
-                    "Says what is lost, and makes the group's directory. Then start that node, and all others with empty"
-                            + " directories. It refuses while a node of the group runs, and overwrites nothing. If it was"
-                            + " interrupted, run it again. It asks for the group's name if the configuration store knows the group.",
+                    "Says what is lost, and makes the group's directory. Then start that node. On all others, move the"
+                            + " group's directory away first, and keep _voter. It refuses while a node of the group runs,"
+                            + " and overwrites nothing. If it was interrupted, run it again. It asks for the group's name if"
+                            + " the configuration store knows the group, or if there is a second site.",
                     all(
                             all(ARCHIVE, CLUSTER),
                             List.of(

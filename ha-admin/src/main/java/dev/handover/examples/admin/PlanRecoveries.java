@@ -111,7 +111,8 @@ final class PlanRecoveries {
                         + " the last are for the node that has lost its disk, and for no other.");
         status(
                 "Check that each group has a leader on another node. If one has none, and no in-sync node can be started,"
-                        + " go to *" + COPIES + "*." + PROBLEMS);
+                        + " go to *" + COPIES + "*."
+                        + (facts.hasVoters() ? " Check that all other voters vote, too." : "") + PROBLEMS);
         stop("Stop the node.");
         out.step("Give it an empty data directory, on a sound disk.");
         on(facts.instances(), node -> PlanShell.setAside(node, EVERYTHING));
@@ -179,7 +180,9 @@ final class PlanRecoveries {
         if (facts.archives().isEmpty()) {
             noArchive();
             out.paragraph("To begin again without any data, start all nodes with empty data directories"
-                    + (facts.hasVoters() ? "." : " and an empty ZooKeeper."));
+                    + (facts.hasVoters() ? "." : " and an empty ZooKeeper.")
+                    + " Epochs, lock tokens and outbox ids then begin low again. If fences or receivers remember them,"
+                    + " first run `ha-admin group forget` for each group against the new configuration store.");
             return;
         }
         out.paragraph(

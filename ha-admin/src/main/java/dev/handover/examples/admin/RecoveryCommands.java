@@ -21,6 +21,7 @@ final class RecoveryCommands {
     private final Arguments arguments;
     private final Output output;
     private final BufferedReader in;
+    private final RecoveryAdvice advice;
 
     /**
      * Creates the commands.
@@ -31,6 +32,7 @@ final class RecoveryCommands {
         this.arguments = arguments;
         this.output = output;
         this.in = in;
+        advice = new RecoveryAdvice(arguments, output);
     }
 
     ExitCode forceRecover(Path directory) throws IOException, RecoveryRefusedException, RefusedException {
@@ -39,14 +41,18 @@ final class RecoveryCommands {
             boolean done = recovery.isDone();
             if (!done) {
                 SiteCommands.checkLeads(store, recovery.group(), recovery.highestEpoch(), arguments);
+                if (arguments.has(SiteCommands.OTHER_SITE_WAS_LOST)) {
+                    recovery.otherSiteWasLost();
+                }
+                advice.announce(
+                        recovery.firstEpoch(), advice.publishedOtherSite(store), arguments.has("--store-was-lost"));
                 output.say("This begins a new history of group " + recovery.group() + ". " + recovery.loss()
                         + ". It cannot be undone, and every other copy of the old history is refused from then on.");
             }
             Configuration made = recovery.carryOut(done ? recovery.group().value() : confirmation());
             output.print(Store.describe(recovery.group(), made).with("alreadyDone", done));
-            output.say(
-                    (done ? "This was done already; nothing was changed." : "Done.")
-                            + " Start this node. Then move the data directories of all others aside, and start those with empty ones.");
+            output.say((done ? "This was done already; nothing was changed." : "Done.") + " Start this node. "
+                    + RecoveryAdvice.onOtherNodes(recovery.group()));
             return ExitCode.DONE;
         }
     }
@@ -67,13 +73,17 @@ final class RecoveryCommands {
         try (ConfigurationStore store = Store.connect(arguments)) {
             SiteCommands.checkLeads(store, group, 0, arguments);
             GroupRemoval removal = GroupRemoval.plan(group, store, dialled(arguments), Store.PATIENCE);
+            if (arguments.has(SiteCommands.OTHER_SITE_WAS_LOST)) {
+                removal.otherSiteWasLost();
+            }
+            advice.announce(removal.firstEpoch(), advice.publishedOtherSite(store), false);
             output.say("This removes group " + group + " from "
                     + store.description().name() + ". " + removal.loss() + ".");
             List<String> removed = removal.carryOut(confirmation());
             output.print(new Answer().with("group", group).with("removed", removed));
             output.say((removed.isEmpty()
                             ? "There was nothing; " + Store.checkName(store) + "."
-                            : "Done. Delete what is left of the group's data directories.")
+                            : "Done. On each node, " + RecoveryAdvice.moveAway(group) + ".")
                     + " The next node that joins starts empty, also if an archive has its history.");
             return ExitCode.DONE;
         }

@@ -102,8 +102,8 @@ final class SiteCommands {
         boolean follows = now == null ? Turns.isFollowing(highestEpoch) : now.followsOtherSite();
         if (follows && !arguments.has(OTHER_SITE_WAS_LOST)) {
             throw new RefusedException("this site only follows group " + group + " of the other site. Its nodes copy"
-                    + " it again when they are started with empty data directories, and 'ha-admin site take-over'"
-                    + " makes it lead. Only if the other site is lost for good, add " + OTHER_SITE_WAS_LOST);
+                    + " it again when they are started without the group's directory (keep _voter), and 'ha-admin site"
+                    + " take-over' makes it lead. Only if the other site is lost for good, add " + OTHER_SITE_WAS_LOST);
         }
     }
 

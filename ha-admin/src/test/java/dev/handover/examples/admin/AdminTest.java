@@ -373,19 +373,21 @@ class AdminTest {
                 .contains("ends at index 5 of epoch 1", "up to epoch 9, is lost", "'no' is not the group's name");
         assertThat(run("orders\n", "force-recover", directory.toString(), "--zookeeper", servers))
                 .isEqualTo(Admin.OK);
+        long epoch = Long.parseLong(err.replaceFirst("(?s).*Epochs continue at ([0-9]+).*", "$1"));
+        assertThat(epoch).isGreaterThan(9);
         assertThat(run("", "config", "show", "--group", "orders", "--zookeeper", servers))
                 .isEqualTo(Admin.OK);
         assertThat(out)
-                .contains("epoch: 10", "inSync: [" + copy + "]", "forced recovery: ")
+                .contains("epoch: " + epoch, "inSync: [" + copy + "]", "forced recovery: ")
                 .doesNotContain("lineage: " + LINEAGE);
         assertThat(run("", "log", "verify", directory.toString())).isEqualTo(Admin.OK);
-        assertThat(out).contains("highestEpoch: 10").doesNotContain("lineage: " + LINEAGE);
+        assertThat(out).contains("highestEpoch: " + epoch).doesNotContain("lineage: " + LINEAGE);
         Map<String, String> recovered = contents();
         assertThat(run("", "force-recover", directory.toString(), "--zookeeper", servers, "--json"))
                 .as("once more, which needs no confirmation")
                 .isEqualTo(Admin.OK);
         assertThat(err).contains("This was done already; nothing was changed");
-        assertThat(StrictJson.object(out)).containsEntry("alreadyDone", true).containsEntry("epoch", 10L);
+        assertThat(StrictJson.object(out)).containsEntry("alreadyDone", true).containsEntry("epoch", epoch);
         assertThat(contents()).isEqualTo(recovered);
     }
 

@@ -40,6 +40,7 @@ final class PlannedCluster implements AutoCloseable {
     private final boolean archived;
     private final Map<String, HaNode> nodes = new TreeMap<>();
     private Consumer<HaNode.Builder> settings = builder -> {};
+    private Duration failureTimeout = Duration.ofSeconds(10); // no failover on a busy machine
 
     /** @param store the option of ha-admin that finds the store, and its value */
     PlannedCluster(Path directory, List<String> store, boolean archived, String... groups) throws IOException {
@@ -53,6 +54,12 @@ final class PlannedCluster implements AutoCloseable {
     /** Makes this cluster one of two sites. */
     PlannedCluster withOtherSite(String nodes, boolean second) {
         settings = builder -> builder.otherSite(nodes).secondSite(second);
+        return this;
+    }
+
+    /** Sets the time-out, which also decides how soon a restarted node is in sync again. */
+    PlannedCluster withFailureTimeout(Duration value) {
+        failureTimeout = value;
         return this;
     }
 
@@ -75,7 +82,7 @@ final class PlannedCluster implements AutoCloseable {
                     .withInterval(Duration.ofMillis(100))
                     .withKeys(ArchiveKeys.of(KEY)));
         }
-        HaNode node = builder.failureTimeout(Duration.ofSeconds(10)) // no failover on a busy machine
+        HaNode node = builder.failureTimeout(failureTimeout)
                 .commandTimeout(Duration.ofSeconds(60))
                 .start();
         nodes.put(name, node);

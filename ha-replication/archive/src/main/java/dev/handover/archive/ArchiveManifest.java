@@ -27,6 +27,7 @@ import java.util.UUID;
  * @param lost those of the {@code items} that were deleted or damaged and could not be replaced
  * @param age how long this history has been archived
  * @param others the other histories of the group in the same place
+ * @param otherSite ids of the nodes of the other site, separated by commas; empty if there is none, or it is not known
  */
 record ArchiveManifest(
         long archivedTo,
@@ -35,9 +36,10 @@ record ArchiveManifest(
         List<Gap> gaps,
         List<Lost> lost,
         ArchiveAge age,
-        List<OtherHistory> others) {
+        List<OtherHistory> others,
+        String otherSite) {
     ArchiveManifest(long archivedTo, long keptFrom, List<Item> items, List<Gap> gaps) {
-        this(archivedTo, keptFrom, items, gaps, List.of(), ArchiveAge.NEW, List.of());
+        this(archivedTo, keptFrom, items, gaps, List.of(), ArchiveAge.NEW, List.of(), "");
     }
 
     /**
@@ -93,6 +95,7 @@ record ArchiveManifest(
                 out.writeLong(other.sinceMillis());
                 out.writeBoolean(other.grown());
             }
+            out.writeUTF(otherSite);
         } catch (IOException e) {
             throw new UncheckedIOException(e); // cannot happen with an array
         }
@@ -132,6 +135,8 @@ record ArchiveManifest(
                     in.readLong(),
                     in.readBoolean()));
         }
-        return new ArchiveManifest(archivedTo, keptFrom, items, gaps, lost, new ArchiveAge(age, marks), others);
+        String otherSite = in.available() == 0 ? "" : in.readUTF(); // and here
+        return new ArchiveManifest(
+                archivedTo, keptFrom, items, gaps, lost, new ArchiveAge(age, marks), others, otherSite);
     }
 }

@@ -48,4 +48,9 @@ public interface ArchiveSource {
 
     /** Returns the snapshots of the replica. */
     SnapshotStore snapshots();
+
+    /** Returns the ids of the nodes of the other site, separated by commas; empty if there is none. */
+    default String otherSite() {
+        return "";
+    }
 }

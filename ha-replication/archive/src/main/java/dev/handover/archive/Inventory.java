@@ -86,7 +86,8 @@ final class Inventory {
             List<Stored> unhealed,
             List<Lost> lost,
             ArchiveAge age,
-            List<OtherHistory> others)
+            List<OtherHistory> others,
+            String otherSite)
             throws IOException {
         List<Item> items = new ArrayList<>();
         history.snapshots().values().forEach(one -> items.add(item(one)));
@@ -96,8 +97,8 @@ final class Inventory {
         long number = manifests.isEmpty()
                 ? 1
                 : manifests.get(manifests.size() - 1).name().first() + 1;
-        ArchiveManifest manifest =
-                new ArchiveManifest(history.archivedTo(), keptFrom, items, gaps(previous, unhealed), lost, age, others);
+        ArchiveManifest manifest = new ArchiveManifest(
+                history.archivedTo(), keptFrom, items, gaps(previous, unhealed), lost, age, others, otherSite);
         manifests.add(objects.manifest(number, history.epoch(), newestMillis(), manifest));
         return manifest;
     }

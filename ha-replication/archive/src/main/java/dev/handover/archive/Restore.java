@@ -5,7 +5,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.archive.ArchiveHistory.Stored;
 import dev.handover.coordination.ConfigurationStore;
-import dev.handover.replication.recovery.CommittedPosition;
+import dev.handover.replication.recovery.FirstEpoch;
 import dev.handover.replication.recovery.NewHistory;
 import dev.handover.replication.recovery.RecoveryRefusedException;
 import java.io.IOException;
@@ -30,17 +30,12 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * The result is the data directory of one node, which leads the group alone after its next start. The group then has a
- * new history, with an epoch above all known ones. Data, sessions and positions of the old history are refused.
+ * new history, with {@link RestorePlan#firstEpoch a higher epoch}. Data, sessions and positions of the old history are
+ * refused.
  *
  * <p>Not thread-safe.
  */
 public final class Restore {
-    /**
-     * Added to the highest epoch in the archive if the configuration store has lost the last one. The group may have
-     * changed its configuration after its last archived entry, and other processes may have seen those epochs.
-     */
-    static final long UNKNOWN_EPOCHS = 1000;
-
     private final ArchiveStore store;
     private final GroupId group;
     private ArchiveKeys keys = ArchiveKeys.none();
@@ -49,6 +44,7 @@ public final class Restore {
     private @Nullable Instant time;
     private @Nullable NodeId node;
     private boolean replayed;
+    private boolean otherSiteWasLost;
     private List<InetSocketAddress> stopped = List.of();
     private Duration timeout = Duration.ofSeconds(10);
 
@@ -123,6 +119,15 @@ public final class Restore {
         return this;
     }
 
+    /**
+     * Declares that the group had a second site, which is lost for good. The new history then begins above the epochs
+     * that this site may have had.
+     */
+    public Restore otherSiteWasLost() {
+        otherSiteWasLost = true;
+        return this;
+    }
+
     /** Sets the time-out for each answer of the configuration store and each connection; 10 s by default. */
     public Restore timeout(Duration value) {
         timeout = value;
@@ -180,7 +185,8 @@ public final class Restore {
                 point,
                 next,
                 node == null ? archivedBy(objects, point) : node,
-                epoch(histories, next),
+                firstEpoch(histories, next),
+                ArchivedSite.otherSite(objects, histories.get(0)),
                 RestorePlan.loss(point, givenUp(histories, point), next),
                 index == null && time == null ? later(objects, histories, point, next) : List.of());
     }
@@ -211,13 +217,13 @@ public final class Restore {
         return List.copyOf(later);
     }
 
-    private static long epoch(List<ArchiveHistory> histories, NewHistory next) {
-        long archived =
-                histories.stream().mapToLong(ArchiveHistory::epoch).max().orElse(0);
-        long stored = next.configuration().map(Configuration::epoch).orElse(0L);
-        long noted = next.committed().map(CommittedPosition::configurationEpoch).orElse(0L);
-        long highest = Math.max(Math.max(archived, noted), stored);
-        return highest + (stored == highest ? 1 : UNKNOWN_EPOCHS);
+    private FirstEpoch firstEpoch(List<ArchiveHistory> histories, NewHistory next) throws RestoreRefusedException {
+        try {
+            return next.firstEpoch(
+                    histories.stream().mapToLong(ArchiveHistory::epoch).max().orElse(0), otherSiteWasLost);
+        } catch (RecoveryRefusedException e) {
+            throw new RestoreRefusedException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     /**

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the history of a group that a restore uses if none is named. Neither epochs nor the last entries can decide
- * this. Epochs begin again when a group was forgotten, and a cluster that was cut off may still write an older history.
+ * this. Epochs begin again when all of a cluster was deleted, and one that was cut off may still write an older
+ * history.
  */
 final class RestoreChoice {
     private final ArchiveStore store;

@@ -69,7 +69,7 @@ final class RestoreDirectory implements Closeable {
         if (Files.exists(target) && !isUnused(target)) {
             throw new RestoreRefusedException(
                     target + " exists already, and is not overwritten. If it was restored before,"
-                            + " start its node. Otherwise move it aside, or choose another data directory");
+                            + " start its node. Otherwise move only this directory out of the data directory");
         }
     }
 

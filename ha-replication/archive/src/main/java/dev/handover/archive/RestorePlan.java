@@ -6,6 +6,7 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.replication.protocol.SpareSetting;
 import dev.handover.replication.recovery.CommittedPosition;
+import dev.handover.replication.recovery.FirstEpoch;
 import dev.handover.replication.recovery.NewHistory;
 import dev.handover.replication.recovery.RecoveryRefusedException;
 import java.io.IOException;
@@ -28,7 +29,8 @@ public final class RestorePlan {
     private final RestorePoint point;
     private final NewHistory history;
     private final NodeId node;
-    private final long epoch;
+    private final FirstEpoch firstEpoch;
+    private final String otherSite;
     private final RestoreLoss loss;
     private final List<RestoreHistory> later;
 
@@ -37,14 +39,16 @@ public final class RestorePlan {
             RestorePoint point,
             NewHistory history,
             NodeId node,
-            long epoch,
+            FirstEpoch firstEpoch,
+            String otherSite,
             RestoreLoss loss,
             List<RestoreHistory> later) {
         this.restore = restore;
         this.point = point;
         this.history = history;
         this.node = node;
-        this.epoch = epoch;
+        this.firstEpoch = firstEpoch;
+        this.otherSite = otherSite;
         this.loss = loss;
         this.later = later;
     }
@@ -85,6 +89,22 @@ public final class RestorePlan {
         return history.warning().map(List::of).orElse(List.of());
     }
 
+    /**
+     * Returns the epoch with which the new history will begin. Check {@link FirstEpoch#displacesOtherSite} before
+     * {@link #carryOut} if the group has a second site.
+     */
+    public FirstEpoch firstEpoch() {
+        return firstEpoch;
+    }
+
+    /**
+     * Returns the ids of the nodes of the cluster's second site, separated by commas. Its copy is usually newer than
+     * the archive. Empty if there is none, or the archive does not tell, as those of earlier releases.
+     */
+    public Optional<String> otherSite() {
+        return otherSite.isEmpty() ? Optional.empty() : Optional.of(otherSite);
+    }
+
     /** Returns how many bytes have to be read from the archive. */
     public long bytes() {
         return RestoreLog.bytes(point);
@@ -100,7 +120,7 @@ public final class RestorePlan {
     }
 
     /**
-     * Restores the group. Its other nodes must start with empty data directories.
+     * Restores the group. Its other nodes must start without the directory of this group, and keep all other files.
      *
      * @param dataDirectory data directory of the node, as in {@code HaNode.Builder.dataDirectory}. The group gets a
      *     directory in it, which must not exist yet
@@ -114,6 +134,7 @@ public final class RestorePlan {
         RestoreMeter meter = new RestoreMeter(progress);
         try (RestoreDirectory directory = RestoreDirectory.create(dataDirectory, group())) {
             UUID lineage = SpareSetting.lineageAfter(point.history().lineage(), UUID.randomUUID());
+            long epoch = firstEpoch.epoch();
             RestoreLog log = new RestoreLog(restore.objects(meter::read), meter, point, lineage, epoch);
             ReplicaId replica = log.make(directory.group(), group(), node);
             directory.checkAbsent();

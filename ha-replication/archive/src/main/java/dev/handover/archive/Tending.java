@@ -139,8 +139,9 @@ final class Tending {
         }
         List<Lost> given =
                 heals ? left.lostAt(age) : left.without(found.fresh()).lostAt(age);
-        ArchiveManifest manifest = inventory.write(
-                objects, previous, keptFrom, left.objects(), given, age, others(history, previous, age));
+        List<OtherHistory> others = others(history, previous, age);
+        ArchiveManifest manifest =
+                inventory.write(objects, previous, keptFrom, left.objects(), given, age, others, source.otherSite());
         countedNanos = nowNanos;
         inventory.remove(found.superfluous(left));
         inventory.removeOld();

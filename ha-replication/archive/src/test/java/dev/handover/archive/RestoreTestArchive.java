@@ -184,7 +184,14 @@ final class RestoreTestArchive implements ArchiveStore {
                 1,
                 1,
                 new ArchiveManifest(
-                        1, 0, List.of(), List.of(), List.of(), new ArchiveAge(age.toMillis(), List.of()), List.of())));
+                        1,
+                        0,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        new ArchiveAge(age.toMillis(), List.of()),
+                        List.of(),
+                        "")));
     }
 
     private Stored remember(Stored object) {

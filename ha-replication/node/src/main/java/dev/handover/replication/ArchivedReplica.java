@@ -2,6 +2,7 @@ package dev.handover.replication;
 
 import dev.handover.Configuration;
 import dev.handover.GroupId;
+import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.archive.ArchiveSource;
 import dev.handover.archive.NewestEntries;
@@ -14,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the archive access to a replica. Any thread except those of the node. */
@@ -71,6 +73,12 @@ final class ArchivedReplica implements ArchiveSource {
     @Override
     public SnapshotStore snapshots() {
         return replica.store().snapshots();
+    }
+
+    @Override
+    public String otherSite() {
+        OtherSite other = replica.node().options().otherSite();
+        return other == null ? "" : other.ids().stream().map(NodeId::value).collect(Collectors.joining(","));
     }
 
     @Override

@@ -328,7 +328,7 @@ final class ConfigurationStoreClient {
                 }
                 VersionedConfiguration found = (VersionedConfiguration) ((Optional<?>) answer).orElse(null);
                 if (compare(known, found)) {
-                    replica.post(new Event.ConfigurationRead(found));
+                    replica.post(new Event.ConfigurationRead(found, startCheck.firstEpoch()));
                 } else {
                     postLater(new Event.ConfigurationUnavailable());
                 }

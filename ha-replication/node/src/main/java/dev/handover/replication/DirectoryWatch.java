@@ -68,6 +68,7 @@ final class DirectoryWatch {
         return others.isEmpty()
                 ? "If it was deleted, no other replica is known to be in sync: as long as this process runs, Linux still has the deleted files in /proc/"
                         + ProcessHandle.current().pid() + "/fd; copy them from there before it ends"
-                : "If it was deleted, restart the process: it is rebuilt from its peers (in sync: " + others + ")";
+                : "If it was deleted, restart the process when another node leads the group (ha-admin status): it is"
+                        + " rebuilt from its peers (in sync: " + others + ")";
     }
 }

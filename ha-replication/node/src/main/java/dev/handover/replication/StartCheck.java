@@ -8,6 +8,7 @@ import dev.handover.replication.protocol.RebuildAdvice;
 import dev.handover.replication.protocol.RecoveredReplica;
 import dev.handover.replication.protocol.RecoveredReplica.EpochStart;
 import dev.handover.replication.recovery.CommittedPosition;
+import dev.handover.replication.recovery.GroupRemoval;
 import dev.handover.replication.recovery.MovedGroup;
 import java.io.IOException;
 import java.util.Optional;
@@ -27,6 +28,7 @@ final class StartCheck {
     private final NewGroupCheck newGroup;
     private volatile boolean passed;
     private volatile boolean readAgain;
+    private volatile long firstEpoch = 1;
 
     StartCheck(ReplicaContext replica, ConfigurationStore store) {
         this.replica = replica;
@@ -48,11 +50,26 @@ final class StartCheck {
         return passed
                 ? read
                 : read.thenCompose(newGroup::before)
+                        .thenCompose(this::withFirstEpoch)
                         .thenCombine(CommittedPosition.read(store, replica.group()), (found, committed) -> {
                             found.ifPresent(stored -> check(stored.configuration(), committed.orElse(null)));
                             passed = true;
                             return found;
                         });
+    }
+
+    /** Returns the epoch with which this replica creates the group. It is known when {@link #before} has completed. */
+    long firstEpoch() {
+        return firstEpoch;
+    }
+
+    private CompletableFuture<Optional<VersionedConfiguration>> withFirstEpoch(Optional<VersionedConfiguration> found) {
+        return found.isPresent()
+                ? CompletableFuture.completedFuture(found)
+                : GroupRemoval.epochOfNewGroup(store, replica.group()).thenApply(epoch -> {
+                    firstEpoch = epoch;
+                    return found;
+                });
     }
 
     private void check(Configuration configuration, @Nullable CommittedPosition committed) {

@@ -142,7 +142,9 @@ class RestoreTest {
         Configuration made = result.configuration();
         assertThat(made.epoch())
                 .as("above all in the archive, with room for those after it")
-                .isEqualTo(1010);
+                .isGreaterThanOrEqualTo(1010)
+                .isEqualTo(plan.firstEpoch().epoch());
+        assertThat(plan.otherSite()).isEmpty();
         assertThat(made.lineage()).isNotEqualTo(archive.lineage);
         assertThat(made.reason()).startsWith("forced recovery: restored from the archive; everything that was");
         Commands commands = new Commands();
@@ -576,7 +578,7 @@ class RestoreTest {
         assertThat(plan.loss().duration()).isEqualTo(Duration.ofSeconds(4));
         assertThat(plan.loss().toString()).contains("after entry 95", "at least 6 entries of 4.0 s");
         Configuration made = plan.carryOut(data, progress -> {}).configuration();
-        assertThat(made.epoch()).isEqualTo(43);
+        assertThat(made.epoch()).isGreaterThan(42);
         assertThat(made.minInSync()).isEqualTo(2);
         assertThat(made.leaseNanos()).isEqualTo(77);
         assertThat(made.leader().node()).as("the node that has archived it").isEqualTo(NodeId.of("b"));

@@ -233,8 +233,7 @@ class CopiedDirectoryTest {
         cluster.store.reachable(true);
         delete(directory.resolve("b"));
         copy(directory.resolve("copy"), directory.resolve("b"));
-        assertThat(faultOf("b"))
-                .contains("rolled back or copied", "Start this node with an empty data directory", "in sync: [a]");
+        assertThat(faultOf("b")).contains("rolled back or copied", "When another node leads the group", "in sync: [a]");
         cluster.start("a").log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
         Await.until(
                 "a leads alone",

@@ -214,7 +214,7 @@ class DirectoryFaultsTest {
             Running b = cluster.start("b");
             assertThat(fault(b))
                     .contains("The data directory was rolled back or copied")
-                    .containsIgnoringCase("start this node with an empty data directory; it is rebuilt from its peers");
+                    .contains("move the group's directory", "it is rebuilt from its peers");
             assertThat(b.journal().leadership).isEmpty();
             stop("b");
         }

@@ -18,6 +18,7 @@ import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.replication.recovery.ForcedRecovery;
+import dev.handover.replication.recovery.GroupRemoval;
 import dev.handover.replication.recovery.RecoveryRefusedException;
 import dev.handover.replication.storage.OfflineLog;
 import dev.handover.replication.storage.SegmentedLog;
@@ -89,8 +90,8 @@ class ForcedRecoveryTest {
         assertThatThrownBy(() -> old.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .hasMessageContaining("replaced by a forced recovery")
-                .hasMessageContaining("empty data directory");
-        delete(directory.resolve("a"));
+                .hasMessageContaining("move the group's directory");
+        delete(of("a"));
         Running fresh = cluster.start("a");
         fresh.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
         cluster.crash("c");
@@ -179,6 +180,43 @@ class ForcedRecoveryTest {
             }
         } finally {
             wiped.close();
+        }
+    }
+
+    @Test
+    void shouldContinueAboveTheEpochsThatWereLostWithTheStore() throws Exception {
+        logOfThreeLargeEntries(3, false);
+        try (ConfigurationStore store = cluster.store.connect();
+                ForcedRecovery recovery = plan(store, "y", true)) {
+            assertThat(recovery.firstEpoch().displacesOtherSite()).isFalse();
+            assertThat(recovery.carryOut("g").epoch())
+                    .isEqualTo(recovery.firstEpoch().epoch())
+                    .isBetween(1_000L, Configuration.EPOCHS_PER_TURN - 1);
+        }
+    }
+
+    @Test
+    void shouldContinueAboveTheOtherSiteIfThisOneHasGivenWay() throws Exception {
+        logOfThreeLargeEntries(3, false);
+        Files.createDirectory(of("y").resolve("left-1"));
+        try (ConfigurationStore store = cluster.store.connect();
+                ForcedRecovery recovery = plan(store, "y", true)) {
+            assertThat(recovery.carryOut("g").epoch()).isGreaterThan(2 * Configuration.EPOCHS_PER_TURN);
+        }
+    }
+
+    @Test
+    void shouldBeginARemovedGroupAboveItsEpochsEachTime() throws Exception {
+        for (int round = 0; round < 2; round++) {
+            cluster.startInSync("a" + round);
+            cluster.crash("a" + round);
+            try (ConfigurationStore store = cluster.store.connect()) {
+                long before = cluster.store.configuration(GROUP).orElseThrow().epoch();
+                GroupRemoval.plan(GROUP, store, List.of(), LONG).carryOut("g");
+                assertThat(GroupRemoval.epochOfNewGroup(store, GROUP).get(20, TimeUnit.SECONDS))
+                        .isGreaterThan(before);
+                assertThat(before).isGreaterThan(round * 1_000L);
+            }
         }
     }
 
@@ -289,7 +327,7 @@ class ForcedRecoveryTest {
             try (ForcedRecovery recovery = plan(store, "y", true)) {
                 recovery.carryOut("g");
             }
-            assertRefused(() -> plan(store, "a", false), "continued without this copy", "empty data directory");
+            assertRefused(() -> plan(store, "a", false), "continued without this copy", "move the group's directory");
         } finally {
             others.close();
         }

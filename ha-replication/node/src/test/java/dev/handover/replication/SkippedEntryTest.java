@@ -211,7 +211,7 @@ class SkippedEntryTest {
             Await.until("it learns of it", () -> node.log().status().role() == Role.FAULTED);
             assertThat(node.log().status().fault())
                     .contains("has applied the entry at index " + applied.index())
-                    .contains("Start this node with an empty data directory")
+                    .contains("When another node leads the group")
                     .as("both stop, so that an empty directory on both would lose everything")
                     .contains("if all have applied the entry, keep all data directories");
         }

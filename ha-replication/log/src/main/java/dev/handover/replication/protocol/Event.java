@@ -22,8 +22,18 @@ public sealed interface Event {
      */
     record Start() implements Event {}
 
-    /** Answers {@link Effect.ReadConfiguration}. The configuration is null if the group has none. */
-    record ConfigurationRead(@Nullable VersionedConfiguration configuration) implements Event {}
+    /**
+     * Answers {@link Effect.ReadConfiguration}.
+     *
+     * @param configuration null if the group has none
+     * @param firstEpoch the epoch with which the group is created in that case (R12)
+     */
+    record ConfigurationRead(@Nullable VersionedConfiguration configuration, long firstEpoch) implements Event {
+        /** Creates the answer for a group that has no predecessor of the same name. */
+        public ConfigurationRead(@Nullable VersionedConfiguration configuration) {
+            this(configuration, 1);
+        }
+    }
 
     /** {@link Effect.ReadConfiguration} has failed. The core tries again later. */
     record ConfigurationUnavailable() implements Event {}

@@ -7,14 +7,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Advice about a data directory that a node cannot use, for the end of a message. An empty directory is the remedy only
- * while another replica can fill it. Otherwise the last copy would be lost.
+ * Advice about a group's directory that a node cannot use, for the end of a message. Giving it up is the remedy only
+ * while another replica leads. Being in sync is not enough, because all replicas may get this advice at once. The rest
+ * of the data directory always stays: it has the node's vote and its other groups.
  */
 public final class RebuildAdvice {
+    /** The steps that make a node copy a group again, as the end of a sentence. */
+    public static final String REPLACE_DIRECTORY = "stop this node, move the group's directory out of the data"
+            + " directory (leave everything else, above all _voter), and start it again";
+
     /** For callers that do not know the group's configuration. */
-    public static final String IF_OTHERS_ARE_IN_SYNC =
-            "If another replica is in sync (ha-admin config show), start this node with an empty data directory; it is rebuilt from its peers."
-                    + " If none is, keep this directory: it may be the only copy";
+    public static final String IF_OTHERS_ARE_IN_SYNC = "If another replica is in sync and leads (ha-admin status), "
+            + REPLACE_DIRECTORY
+            + "; it is rebuilt from its peers. If none does, keep this directory: it may be the only"
+            + " copy";
 
     private RebuildAdvice() {}
 
@@ -22,6 +28,9 @@ public final class RebuildAdvice {
     public static String of(@Nullable Configuration configuration, ReplicaId self) {
         if (configuration == null) {
             return IF_OTHERS_ARE_IN_SYNC;
+        } else if (configuration.followsOtherSite()) {
+            return "If the other site serves the group (ha-admin site status), " + REPLACE_DIRECTORY
+                    + "; it copies the group again. If not, keep this directory: it may be the only copy";
         }
         List<NodeId> others = configuration.inSync().stream()
                 .map(ReplicaId::node)
@@ -29,8 +38,9 @@ public final class RebuildAdvice {
                 .toList();
         return others.isEmpty()
                 ? "Keep the data directory: no other replica is in sync, and an empty one would lose what it holds"
-                : "Start this node with an empty data directory; it is rebuilt from its peers (in sync: " + others
-                        + (configuration.commitsWithoutOne() ? "; the leader or two of them must run" : "")
-                        + "). Keep the present one aside until then";
+                : "When another node leads the group (ha-admin status), " + REPLACE_DIRECTORY
+                        + "; it is rebuilt from its peers (in sync: " + others
+                        + "). If none can lead although all were started, as after a rollback of all volumes, keep the"
+                        + " directory and see \"Restore a backup\" in docs/recovery.md";
     }
 }

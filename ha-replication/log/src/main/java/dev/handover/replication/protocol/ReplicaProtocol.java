@@ -375,7 +375,7 @@ public final class ReplicaProtocol {
 
     private void handleStoreOrFailure(Event event) {
         if (event instanceof Event.ConfigurationRead read) {
-            configurationRead(read.configuration());
+            configurationRead(read.configuration(), read.firstEpoch());
         } else if (event instanceof Event.ConfigurationUnavailable) {
             agent.unavailable();
         } else if (event instanceof Event.ConfigurationSeen seen) {
@@ -427,10 +427,10 @@ public final class ReplicaProtocol {
         }
     }
 
-    private void configurationRead(@Nullable VersionedConfiguration current) {
+    private void configurationRead(@Nullable VersionedConfiguration current, long firstEpoch) {
         boolean takesOver = following.suspects() && !state.isStopping(); // R18
         agent.configurationRead(current, roles.leading() != null ? transfer.wantsAgain() : !state.started || takesOver);
-        startup.configurationRead(current);
+        startup.configurationRead(current, firstEpoch);
         roles.settle();
         Leadership leading = roles.leading();
         if (leading != null) {

@@ -33,7 +33,7 @@ final class StartRefusals {
             return "The data directory belongs to lineage " + state.lineage + ", the group's configuration to lineage "
                     + configuration.lineage()
                     + ": its history was replaced by a forced recovery, or this is another group's data. "
-                    + "Move the directory aside and start this node with an empty data directory to follow the group";
+                    + "To follow the group, " + RebuildAdvice.REPLACE_DIRECTORY;
         }
         return configuration.epoch() >= state.highestEpoch
                 ? null
@@ -69,6 +69,6 @@ final class StartRefusals {
         }
         return "The group's history was replaced: the configuration is now of lineage " + configuration.lineage()
                 + ", this replica's data of " + state.lineage
-                + ". Move the directory aside and start this node with an empty data directory to follow the group";
+                + ". To follow the group, " + RebuildAdvice.REPLACE_DIRECTORY;
     }
 }

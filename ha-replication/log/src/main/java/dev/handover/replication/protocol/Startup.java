@@ -18,6 +18,7 @@ final class Startup {
     private boolean bootRecorded;
     private boolean configurationKnown;
     private @Nullable VersionedConfiguration first;
+    private long firstEpoch = 1;
     private long bootRetryNanos = Long.MAX_VALUE;
 
     Startup(ReplicaState state, ConfigurationAgent agent, RoleChanges roles, long bootCounter) {
@@ -61,9 +62,10 @@ final class Startup {
     }
 
     /** Handles the answer to a read; null if there is no such group. */
-    void configurationRead(@Nullable VersionedConfiguration current) {
+    void configurationRead(@Nullable VersionedConfiguration current, long epochOfNewGroup) {
         if (!state.started && agent.proposal() == null) {
             first = current;
+            firstEpoch = epochOfNewGroup;
             configurationKnown = true;
             compare();
         }
@@ -110,7 +112,7 @@ final class Startup {
                 ConfigurationStore.NOT_EXISTING,
                 new Configuration(
                         state.spare.lineageOfNewGroup(state.ids.get()),
-                        1,
+                        firstEpoch,
                         state.self,
                         List.of(state.self),
                         state.options.minInSync(),

@@ -10,13 +10,17 @@ import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.replication.protocol.FeatureLevels;
 import dev.handover.replication.protocol.RebuildAdvice;
 import dev.handover.replication.protocol.SpareSetting;
+import dev.handover.replication.recovery.FirstEpoch.Missing;
 import dev.handover.replication.storage.OfflineLog;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -45,20 +49,28 @@ public final class ForcedRecovery implements Closeable {
     private final ConfigurationStore store;
     private final Duration timeout;
     private final @Nullable VersionedConfiguration found;
+    private final boolean storeWasLost;
     private final boolean restored;
     private final boolean begun;
     private final boolean done;
+    private final Instant now = Instant.now();
+    /** The highest epoch in the store and in all copies that were named. */
+    private long knownEpoch;
+
+    private boolean otherSiteMayHaveLed;
 
     private ForcedRecovery(
             OfflineLog log,
             ConfigurationStore store,
             Duration timeout,
             @Nullable VersionedConfiguration found,
+            boolean storeWasLost,
             boolean restored) {
         this.log = log;
         this.store = store;
         this.timeout = timeout;
         this.found = found;
+        this.storeWasLost = storeWasLost;
         this.restored = restored;
         done = !restored
                 && found != null
@@ -153,7 +165,13 @@ public final class ForcedRecovery implements Closeable {
         }
         VersionedConfiguration found =
                 answer(store.read(group), timeout, "read the configuration").orElse(null);
-        ForcedRecovery planned = new ForcedRecovery(log, store, timeout, found, restored);
+        ForcedRecovery planned = new ForcedRecovery(log, store, timeout, found, storeWasLost, restored);
+        planned.knownEpoch = Math.max(
+                log.highestEpoch(),
+                found == null
+                        ? RemovalNote.epoch(store, group, timeout)
+                        : found.configuration().epoch());
+        planned.otherSiteMayHaveLed = storeWasLost && hasGivenWay(log.directory());
         if (!planned.begun && !planned.done) {
             checkConfiguration(found == null ? null : found.configuration(), log, storeWasLost, restored);
         }
@@ -166,6 +184,13 @@ public final class ForcedRecovery implements Closeable {
                             + " is the one to recover");
         }
         return planned;
+    }
+
+    /** Returns whether this site has ever set a log aside for the other one. It may be the log that is recovered. */
+    private static boolean hasGivenWay(Path directory) throws IOException {
+        try (DirectoryStream<Path> left = Files.newDirectoryStream(directory, "left-[0-9]*")) {
+            return left.iterator().hasNext();
+        }
     }
 
     /**
@@ -182,6 +207,7 @@ public final class ForcedRecovery implements Closeable {
                 throw new RecoveryRefusedException(
                         other.directory() + " holds the log of group " + other.group() + ", not of " + group());
             }
+            knownEpoch = Math.max(knownEpoch, other.highestEpoch());
             if (other.lineage() == null || begun) {
                 return; // it never had a lineage, or the new history has already begun and only has to be completed
             }
@@ -346,6 +372,32 @@ public final class ForcedRecovery implements Closeable {
         return log.highestEpoch();
     }
 
+    /**
+     * Declares that the group had a second site, which is lost for good. The new history then begins above the epochs
+     * that this site may have had.
+     */
+    public ForcedRecovery otherSiteWasLost() {
+        otherSiteMayHaveLed = true;
+        return this;
+    }
+
+    /**
+     * Returns the epoch with which the new history will begin. Check {@link FirstEpoch#displacesOtherSite} before
+     * {@link #carryOut} if the group has a second site.
+     *
+     * @throws RecoveryRefusedException if there is no higher one
+     */
+    public FirstEpoch firstEpoch() throws RecoveryRefusedException {
+        long stored = found == null ? 0 : found.configuration().epoch();
+        if (done || begun && !restored) {
+            return new FirstEpoch(stored, false, "Epochs continue at " + stored + ", which an earlier run has stored.");
+        }
+        Missing missing = otherSiteMayHaveLed
+                ? Missing.TURNS
+                : storeWasLost || stored < knownEpoch ? Missing.EPOCHS : Missing.NOTHING;
+        return FirstEpoch.after(knownEpoch, missing, now);
+    }
+
     /** Returns the group, whose name the operator must confirm. */
     public GroupId group() {
         return log.group();
@@ -401,7 +453,7 @@ public final class ForcedRecovery implements Closeable {
         Configuration base = found == null ? null : found.configuration();
         Configuration next = new Configuration(
                 SpareSetting.lineageAfter(log.lineage(), UUID.randomUUID()),
-                Math.max(base == null ? 0 : base.epoch(), log.highestEpoch()) + 1,
+                firstEpoch().epoch(),
                 log.replica(),
                 List.of(log.replica()),
                 base == null ? 1 : base.minInSync(),

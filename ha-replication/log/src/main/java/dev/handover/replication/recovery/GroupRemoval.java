@@ -3,11 +3,10 @@ package dev.handover.replication.recovery;
 import dev.handover.GroupId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
-import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedConfiguration;
+import dev.handover.replication.recovery.FirstEpoch.Missing;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -22,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Removes a group from the configuration store, so that the next node that joins it creates a new one. Use it when the
  * data directories of all its replicas are lost or no longer needed. {@link #plan} only checks; {@link #carryOut} makes
- * the change. Blocks.
+ * the change. The new group's epochs, lock tokens and outbox ids are above those of the old one. Blocks. Not
+ * thread-safe.
  *
  * <p>A remaining directory of the old group is refused afterwards, unless {@link ForcedRecovery} starts a new history
  * with it.
@@ -32,13 +32,21 @@ public final class GroupRemoval {
     private final ConfigurationStore store;
     private final Duration timeout;
     private final @Nullable VersionedConfiguration found;
+    private final long knownEpoch;
+    private final Instant now = Instant.now();
+    private boolean otherSiteWasLost;
 
     private GroupRemoval(
-            GroupId group, ConfigurationStore store, Duration timeout, @Nullable VersionedConfiguration found) {
+            GroupId group,
+            ConfigurationStore store,
+            Duration timeout,
+            @Nullable VersionedConfiguration found,
+            long knownEpoch) {
         this.group = group;
         this.store = store;
         this.timeout = timeout;
         this.found = found;
+        this.knownEpoch = knownEpoch;
     }
 
     /**
@@ -66,7 +74,25 @@ public final class GroupRemoval {
         }
         VersionedConfiguration found = ForcedRecovery.answer(store.read(group), timeout, "read the configuration")
                 .orElse(null);
-        return new GroupRemoval(group, store, timeout, found);
+        long knownEpoch = found == null
+                ? RemovalNote.epoch(store, group, timeout)
+                : found.configuration().epoch();
+        return new GroupRemoval(group, store, timeout, found, knownEpoch);
+    }
+
+    /** Declares the same as {@link ForcedRecovery#otherSiteWasLost}. */
+    public GroupRemoval otherSiteWasLost() {
+        otherSiteWasLost = true;
+        return this;
+    }
+
+    /**
+     * Returns the epoch with which the next group of this name will begin.
+     *
+     * @throws RecoveryRefusedException if there is no higher one
+     */
+    public FirstEpoch firstEpoch() throws RecoveryRefusedException {
+        return FirstEpoch.after(knownEpoch, otherSiteWasLost ? Missing.TURNS : Missing.NOTHING, now);
     }
 
     /** Returns the group, whose name the operator must confirm. */
@@ -90,7 +116,7 @@ public final class GroupRemoval {
      *
      * @param confirmation must be the group's name
      * @return names of what was removed, as the store uses them; empty if there was nothing
-     * @throws RecoveryRefusedException if the confirmation is wrong
+     * @throws RecoveryRefusedException if the confirmation is wrong, or the store does not answer
      * @throws IOException if the group has changed since the plan, or the answer of the store was lost; make a new
      *     plan then
      */
@@ -99,38 +125,8 @@ public final class GroupRemoval {
             throw new RecoveryRefusedException(
                     "'" + confirmation + "' is not the group's name, " + group + "; nothing was changed");
         }
-        List<String> removed =
-                remove(store, group, found == null ? ConfigurationStore.NOT_EXISTING : found.version(), timeout);
-        note();
-        return removed;
-    }
-
-    /** Records the removal for {@link #wasCarriedOut}. */
-    private void note() throws IOException {
-        RecordStore records;
-        try {
-            records = store.records();
-        } catch (UnsupportedOperationException e) {
-            return; // such a store cannot return the record, either
-        }
-        byte[] content = ("format=1\nat=" + Instant.now() + "\n").getBytes(StandardCharsets.US_ASCII);
-        try {
-            ForcedRecovery.answer(
-                    records.compareAndSet(recordName(group), RecordStore.NOT_EXISTING, content),
-                    timeout,
-                    "note the removal");
-            if (!ForcedRecovery.answer(wasCarriedOut(store, group), timeout, "return the note of the removal")) {
-                throw new IOException("the configuration store did not answer: group " + group
-                        + " was removed, and that is not noted. Repeat the command");
-            }
-        } catch (RecoveryRefusedException e) {
-            throw new IOException(
-                    "group " + group + " was removed, and that is not noted. Repeat the command: " + e.getMessage(), e);
-        }
-    }
-
-    private static String recordName(GroupId group) {
-        return "forgotten:" + group;
+        RemovalNote.write(store, group, firstEpoch().epoch(), timeout); // first, so that no group begins without it
+        return remove(store, group, found == null ? ConfigurationStore.NOT_EXISTING : found.version(), timeout);
     }
 
     /**
@@ -139,11 +135,15 @@ public final class GroupRemoval {
      * not answer.
      */
     public static CompletableFuture<Boolean> wasCarriedOut(ConfigurationStore store, GroupId group) {
-        try {
-            return store.records().read(recordName(group)).thenApply(Optional::isPresent);
-        } catch (UnsupportedOperationException e) {
-            return CompletableFuture.completedFuture(false);
-        }
+        return RemovalNote.read(store, group).thenApply(Optional::isPresent);
+    }
+
+    /**
+     * Returns the epoch with which a group begins that the store does not have: 1, unless one of this name was removed.
+     * Fails with an {@link IOException} if the store does not answer.
+     */
+    public static CompletableFuture<Long> epochOfNewGroup(ConfigurationStore store, GroupId group) {
+        return RemovalNote.epoch(store, group).thenApply(noted -> Math.max(1, noted));
     }
 
     static List<String> remove(ConfigurationStore store, GroupId group, int expectedVersion, Duration timeout)

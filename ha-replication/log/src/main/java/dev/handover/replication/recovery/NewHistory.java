@@ -8,9 +8,11 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.replication.protocol.FeatureLevels;
+import dev.handover.replication.recovery.FirstEpoch.Missing;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -118,6 +120,22 @@ public final class NewHistory {
     /** Returns the last entry that the group is known to have committed; empty if none is known. */
     public Optional<CommittedPosition> committed() {
         return Optional.ofNullable(committed);
+    }
+
+    /**
+     * Returns the epoch for {@link #begin}.
+     *
+     * @param archivedEpoch the highest epoch of the group that is known outside the configuration store
+     * @param otherSiteWasLost see {@link ForcedRecovery#otherSiteWasLost}
+     * @throws RecoveryRefusedException if there is no higher one, or the store does not answer
+     */
+    public FirstEpoch firstEpoch(long archivedEpoch, boolean otherSiteWasLost) throws RecoveryRefusedException {
+        long stored = found == null ? 0 : found.configuration().epoch();
+        long known = Math.max(
+                Math.max(archivedEpoch, committed == null ? 0 : committed.configurationEpoch()),
+                found == null ? RemovalNote.epoch(store, group, timeout) : stored);
+        Missing missing = otherSiteWasLost ? Missing.TURNS : stored < known ? Missing.EPOCHS : Missing.NOTHING;
+        return FirstEpoch.after(known, missing, Instant.now());
     }
 
     /**

@@ -5,6 +5,7 @@ import static dev.handover.replication.site.LinkState.millis;
 import dev.handover.Role;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.RebuildAdvice;
 
 /**
  * Knows the last entry before the turn in which this site leads. The leader stores it in the record {@code site:GROUP},
@@ -40,7 +41,7 @@ final class Parting {
         if (index() >= 0 && isBehind() && state.core.commitIndex() > index) { // W10
             state.host.step(new Event.DataLost("This replica has copied entries up to " + state.core.commitIndex()
                     + " from the other site, but its site has taken over at entry " + index + " without it. Restart"
-                    + " this node. If it stops again, move its data directory aside, and start it with an empty one"));
+                    + " this node. If it stops again, " + RebuildAdvice.REPLACE_DIRECTORY));
         } else if (storedTurn != now && state.now() - triedNanos >= AGAIN_NANOS) {
             triedNanos = state.now(); // a failure is repeated
             if (index() >= 0) {

@@ -25,10 +25,13 @@ public final class Turns {
     /** No switch begins in this turn or later. The turns up to {@link #LAST} are left for take-overs. */
     static final long MAX_SWITCHES = 4000;
 
-    private static final long LAST = 4096;
+    /** The last turn that has tokens of its own. */
+    public static final long LAST = 4096;
+    /** The number within a turn from which a site leads. */
+    public static final long FIRST_LEADING = 1_000_000;
+
     private static final long LAST_NUMBER = (1 << 21) - 1;
     private static final long TURN = Configuration.EPOCHS_PER_TURN;
-    private static final long FIRST_LEADING = 1_000_000;
     private static final Pattern GIVEN =
             Pattern.compile("given to the other site at entry ([0-9]{1,18}) of epoch ([0-9]{1,18})");
     private static final Pattern LEFT = Pattern.compile("gave way to the other site after entry ([0-9]{1,18})");

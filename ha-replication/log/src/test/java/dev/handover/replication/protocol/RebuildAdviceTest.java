@@ -18,11 +18,23 @@ class RebuildAdviceTest {
     }
 
     @Test
-    void shouldAdviseAnEmptyDirectoryOnlyWhereAnotherReplicaFillsIt() {
-        assertThat(RebuildAdvice.of(inSync(B), A))
-                .startsWith(
-                        "Start this node with an empty data directory; it is rebuilt from its peers (in sync: [b])");
-        assertThat(RebuildAdvice.of(inSync(A, B), A)).startsWith("Start this node with an empty data directory");
+    void shouldGiveUpOnlyTheGroupsDirectoryAndOnlyWhileAnotherReplicaLeads() {
+        for (Configuration configuration : List.of(inSync(B), inSync(A, B))) {
+            assertThat(RebuildAdvice.of(configuration, A))
+                    .startsWith("When another node leads the group")
+                    .contains("move the group's directory", "above all _voter", "(in sync: [b])")
+                    .contains("If none can lead", "keep the directory");
+        }
+    }
+
+    @Test
+    void shouldKeepTheCopyOfAFollowingSiteUnlessTheOtherSiteServes() {
+        ReplicaId other = new ReplicaId(NodeId.OTHER_SITE, new UUID(3, 3));
+        Configuration following = new Configuration(
+                new UUID(7, 7), Configuration.EPOCHS_PER_TURN, other, List.of(other), 1, 1, new UUID(8, 8), "test");
+        assertThat(RebuildAdvice.of(following, A))
+                .startsWith("If the other site serves the group")
+                .contains("If not, keep this directory");
     }
 
     @Test

@@ -1,0 +1,30 @@
+package dev.handover.archive;
+
+import dev.handover.archive.ArchiveHistory.Stored;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+
+/** Finds out from the manifests whether an archived group had a second site. Blocks. */
+final class ArchivedSite {
+    private ArchivedSite() {}
+
+    /** Returns the nodes of the other site; empty if there was none, or no manifest tells. */
+    static String otherSite(RestoreObjects objects, ArchiveHistory history) throws IOException {
+        List<Stored> manifests = history.manifests();
+        for (int i = manifests.size() - 1; i >= 0; i--) {
+            Stored manifest = manifests.get(i);
+            try {
+                return RestoreObjects.patiently(() -> {
+                    try (ObjectReader in = objects.open(manifest)) {
+                        return ArchiveManifest.read(in).otherSite();
+                    }
+                });
+            } catch (DamagedObjectException | NoSuchFileException | AccessDeniedException | RestoreFailedException e) {
+                continue; // a restore needs no manifest, and an older one may be readable
+            }
+        }
+        return "";
+    }
+}
