@@ -5,6 +5,7 @@ import dev.handover.election.zookeeper.ConnectStrings;
 import dev.handover.election.zookeeper.ZooKeeperAccess;
 import dev.handover.election.zookeeper.ZooKeeperTls;
 import dev.handover.evidence.EvidenceSigner;
+import dev.handover.io.internal.Addresses;
 import dev.handover.leadership.LeaderTask;
 import dev.handover.leadership.LeaderTaskRunner;
 import dev.handover.leadership.Leadership;
@@ -450,11 +451,12 @@ public final class LeaderElection implements Pausable, AutoCloseable {
          * @param address host that the other candidates can reach, and port (0 for any)
          */
         public Builder fastTakeOver(InetSocketAddress address) {
-            if (address.isUnresolved() || address.getAddress().isAnyLocalAddress()) {
+            InetSocketAddress resolved = Addresses.resolved(address);
+            if (resolved.isUnresolved() || resolved.getAddress().isAnyLocalAddress()) {
                 throw new IllegalArgumentException("fast failover at '" + address
                         + "' is not an address that other candidates can reach; use this host's own name or address");
             }
-            fastTakeOver = address;
+            fastTakeOver = resolved;
             return this;
         }
 

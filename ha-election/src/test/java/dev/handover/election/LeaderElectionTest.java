@@ -173,7 +173,7 @@ class LeaderElectionTest {
         return ensemble.start(LeaderElection.builder(with, "/jobs/billing")
                 .candidate(name)
                 .priority(priority)
-                .fastTakeOver(new InetSocketAddress("127.0.0.1", 0)));
+                .fastTakeOver(InetSocketAddress.createUnresolved("127.0.0.1", 0)));
     }
 
     /** The evidence comes once: it must not be forgotten because nothing could be done about it just then. */

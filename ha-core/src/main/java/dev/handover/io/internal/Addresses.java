@@ -6,7 +6,7 @@ import java.net.InetSocketAddress;
 public final class Addresses {
     private Addresses() {}
 
-    /** Returns the address with its name resolved; still unresolved if the name is unknown. May wait for a name server. */
+    /** Resolves the name, which may wait for a name server. The result is unresolved if the name is unknown. */
     public static InetSocketAddress resolved(InetSocketAddress address) {
         return address.isUnresolved() ? new InetSocketAddress(address.getHostString(), address.getPort()) : address;
     }

@@ -463,4 +463,17 @@ class ForcedRecoveryTest {
             }
         }
     }
+
+    @Test
+    void shouldRefuseWhileAProcessListensAtAnAddressThatIsNotResolvedYet() throws Exception {
+        allAreLostButC();
+        try (ConfigurationStore store = cluster.store.connect();
+                ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            List<InetSocketAddress> others = List.of(
+                    InetSocketAddress.createUnresolved(other.getInetAddress().getHostAddress(), other.getLocalPort()));
+            assertRefused(
+                    () -> ForcedRecovery.plan(of("c"), store, false, List.of(), others, Duration.ofSeconds(2)),
+                    "a process listens");
+        }
+    }
 }

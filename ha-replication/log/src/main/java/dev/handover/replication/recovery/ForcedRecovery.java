@@ -7,6 +7,7 @@ import dev.handover.ReplicaId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.VersionedConfiguration;
+import dev.handover.io.internal.Addresses;
 import dev.handover.replication.protocol.FeatureLevels;
 import dev.handover.replication.protocol.RebuildAdvice;
 import dev.handover.replication.protocol.SpareSetting;
@@ -333,7 +334,8 @@ public final class ForcedRecovery implements Closeable {
 
     private static void checkNobodyListens(InetSocketAddress other, Duration timeout) throws RecoveryRefusedException {
         try (Socket socket = new Socket()) {
-            socket.connect(other, (int) Math.min(TimeUnit.MILLISECONDS.convert(timeout), Integer.MAX_VALUE));
+            socket.connect(Addresses.resolved(other), (int)
+                    Math.min(TimeUnit.MILLISECONDS.convert(timeout), Integer.MAX_VALUE));
         } catch (IOException e) {
             return; // no process listens there, as required
         }
