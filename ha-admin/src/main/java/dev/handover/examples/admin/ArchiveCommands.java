@@ -14,9 +14,9 @@ import dev.handover.archive.RestoreRefusedException;
 import dev.handover.archive.RestoreResult;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.StoreDescription;
+import dev.handover.io.internal.TextFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -309,7 +309,8 @@ final class ArchiveCommands {
         String file = arguments.get(KEYS);
         return file == null
                 ? ArchiveKeys.none()
-                : ArchiveKeys.of(Files.readAllLines(Path.of(file)).stream()
+                : ArchiveKeys.of(TextFiles.read(Path.of(file))
+                        .lines()
                         .filter(key -> !key.isBlank())
                         .toList());
     }

@@ -222,7 +222,7 @@ class ArchiveCommandsTest {
         assertThat(listed.out()).contains("keys: [2026-12]");
         assertThat(listed.err()).contains("add --zookeeper");
         String[] verify = {"--store", store(), "--archive-keys"};
-        Ran verified = Ran.command("", "archive verify", verify, keyFile(right));
+        Ran verified = Ran.command("", "archive verify", verify, keyFile("\ufeff" + right + "\r"));
         assertThat(verified.code()).as(verified.out()).isEqualTo(Admin.OK);
         Ran missing = Ran.command("", "archive verify", verify, keyFile(right.replace("2026-12", "2027-01")));
         assertThat(missing.code()).isEqualTo(Admin.PROBLEMS);
