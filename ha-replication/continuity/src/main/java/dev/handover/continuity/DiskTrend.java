@@ -35,7 +35,7 @@ final class DiskTrend {
         this.reserveBytes = reserveBytes;
     }
 
-    /** Adds a sample and returns the risk. Its text changes once an hour, unless the disk fills quickly or space was freed. */
+    /** Adds a sample and returns the risk. With slow growth, its text changes hourly, and when space was freed. */
     Optional<Risk> sample(long millis, long freeBytes) {
         used.add(millis, -freeBytes);
         usedLately.add(millis, -freeBytes);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Leader a fails at second 0, and b takes over. Whether the store is a second cause depends on what lost it, and when. */
+/** Leader a fails at second 0, and b takes over. The store is a second cause unless a lost it by that failure. */
 class CausesTest {
     private static final Instant AT = Instant.parse("2031-05-04T10:00:00Z");
     private static final NodeId A = NodeId.of("a");
