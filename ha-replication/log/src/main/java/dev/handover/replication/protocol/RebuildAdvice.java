@@ -40,6 +40,7 @@ public final class RebuildAdvice {
                 ? "Keep the data directory: no other replica is in sync, and an empty one would lose what it holds"
                 : "When another node leads the group (ha-admin status), " + REPLACE_DIRECTORY
                         + "; it is rebuilt from its peers (in sync: " + others
+                        + (configuration.commitsWithoutOne() ? "; the leader or two of them must run" : "")
                         + "). If none can lead although all were started, as after a rollback of all volumes, keep the"
                         + " directory and see \"Restore a backup\" in docs/recovery.md";
     }
