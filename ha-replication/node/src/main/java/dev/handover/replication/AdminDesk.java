@@ -223,7 +223,7 @@ final class AdminDesk {
     }
 
     private void reply(Envelope to, AdminRequest request, boolean done, String text) {
-        Message reply = new AdminReply(request.requestId(), done, text);
+        Message reply = new AdminReply(request.requestId(), done, AdminText.fitted(text, node.maxMessageBytes()));
         node.transport().send(to.from().node(), new Envelope(to.group(), new ReplicaId(node.self(), NO_LOG), reply));
     }
 }
