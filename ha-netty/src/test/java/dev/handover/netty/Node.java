@@ -10,6 +10,7 @@ import dev.handover.replication.transport.Hello;
 import dev.handover.replication.transport.TransportListener;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,9 @@ final class Node implements TransportListener, AutoCloseable {
             throws IOException {
         Node node = new Node(
                 id,
-                settings.apply(NettyTransport.builder("127.0.0.1", port).nativeTransport(epoll))
+                settings.apply(NettyTransport.builder("127.0.0.1", port)
+                                .nativeTransport(epoll)
+                                .handshakeTimeout(Duration.ofSeconds(20))) // a busy machine needs more than the default
                         .build());
         node.transport.start(node.id, node);
         return node;

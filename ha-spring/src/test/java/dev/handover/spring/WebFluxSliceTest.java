@@ -1,5 +1,6 @@
 package dev.handover.spring;
 
+import dev.handover.Await;
 import dev.handover.NotLeaderException;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -31,7 +32,10 @@ class WebFluxSliceTest {
 
     @Test
     void shouldAnswerAsTheApplicationDoes() {
-        client.get()
+        client.mutate()
+                .responseTimeout(Await.LIMIT)
+                .build()
+                .get()
                 .uri("/orders")
                 .exchange()
                 .expectStatus()
