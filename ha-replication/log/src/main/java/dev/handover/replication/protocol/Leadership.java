@@ -590,6 +590,15 @@ final class Leadership {
         }
     }
 
+    /** Sends the commit index now to each follower that would otherwise get it with a tick. */
+    void announceCommit() {
+        for (FollowerProgress follower : followers.values()) {
+            if (follower.sentCommit < state.commitIndex && !follower.resting && !follower.probing) {
+                shipping.heartbeat(follower);
+            }
+        }
+    }
+
     void sayGoodbye() {
         state.leases.drop(); // R16: before the others learn that they need not wait
         for (FollowerProgress follower : followers.values()) {

@@ -287,6 +287,19 @@ public final class ReplicaProtocol {
     }
 
     /**
+     * Returns the messages by which a leader sends its commit index now instead of with the next tick. Call it after
+     * proposing, because new entries carry the index as well.
+     */
+    public List<Effect> announceCommit() {
+        Leadership leading = roles.leading();
+        if (leading == null || state.ended) {
+            return List.of();
+        }
+        leading.announceCommit();
+        return takeEffects();
+    }
+
+    /**
      * Processes one event, and returns the effects that must be executed, in order. The core does not use the list
      * afterwards.
      */
@@ -311,6 +324,10 @@ public final class ReplicaProtocol {
         }
         tellStatus();
         membership.tellEnded(); // after the status to which it refers
+        return takeEffects();
+    }
+
+    private List<Effect> takeEffects() {
         if (state.effects.isEmpty()) {
             return List.of();
         }
