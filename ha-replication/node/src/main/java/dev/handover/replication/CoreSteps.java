@@ -1,10 +1,13 @@
 package dev.handover.replication;
 
+import dev.handover.Role;
+import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.protocol.Effect;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.ReplicaProtocol;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Passes events, the time and the applied index to the protocol core, and collects its effects. On the event loop,
@@ -15,6 +18,7 @@ final class CoreSteps {
 
     private final ReplicaProtocol core;
     private final NodeContext node;
+    private final @Nullable HostedStateMachine hosted;
     private List<Effect> effects = new ArrayList<>();
     private long tickedNanos = System.nanoTime() - NodeLoop.TURN_NANOS;
     /** Time that was last passed to the core. */
@@ -39,9 +43,10 @@ final class CoreSteps {
     /** Applied index that was last passed to the core. On the event loop. */
     private long toldApplied;
 
-    CoreSteps(ReplicaProtocol core, NodeContext node) {
+    CoreSteps(ReplicaProtocol core, NodeContext node, @Nullable HostedStateMachine hosted) {
         this.core = core;
         this.node = node;
+        this.hosted = hosted;
         toldPauses = node.pauses().pauses(System.nanoTime(), System.currentTimeMillis());
         maxUntoldBytes = Math.min(MAX_UNTOLD_BYTES, node.options().protocol().maxUnappliedBytes() / 2);
     }
@@ -105,7 +110,7 @@ final class CoreSteps {
         noticePause();
         toldNanos = node.loop().nowNanos();
         if (toldNanos - tickedNanos < NodeLoop.TURN_NANOS) {
-            core.clock(toldNanos, node.wallClockMillis());
+            core.clock(toldNanos, timeMillis());
         } else {
             step(tickNow());
         }
@@ -124,7 +129,22 @@ final class CoreSteps {
         noticePause();
         tickedNanos = node.loop().nowNanos();
         toldNanos = tickedNanos;
-        return new Event.Tick(tickedNanos, node.wallClockMillis());
+        return new Event.Tick(tickedNanos, timeMillis());
+    }
+
+    /** Returns the time for new entries. */
+    long timeMillis() {
+        long wallMillis = node.wallClockMillis();
+        return hosted == null
+                ? wallMillis
+                : hosted.timeMillis(wallMillis, core.role() == Role.LEADER && core.lastIndex() == appliedIndex);
+    }
+
+    /** Has a leader send its commit index now, if the callers on its followers wait for their own copies. */
+    void announceCommit() {
+        if (hosted != null) {
+            effects.addAll(core.announceCommit());
+        }
     }
 
     boolean hasEffects() {

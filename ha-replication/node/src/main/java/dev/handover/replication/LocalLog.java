@@ -7,6 +7,7 @@ import dev.handover.OverloadedException;
 import dev.handover.Registration;
 import dev.handover.ReplicaClosedException;
 import dev.handover.StaleReadException;
+import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.protocol.LogEntry;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -37,6 +38,12 @@ final class LocalLog implements ReplicatedLog {
         reads = replica.reads();
         this.stateMachine = stateMachine;
         commandTimeoutNanos = node.options().commandTimeout().toNanos();
+        HostedStateMachine hosted = replica.hosted();
+        if (hosted != null) { // last, because it uses this object
+            boolean continuesLog = replica.store().recovered().lastIndex() > 0;
+            hosted.attach(
+                    new MachineHost(replica, stateMachine instanceof HostedStateMachine ? this : null, continuesLog));
+        }
     }
 
     @Override
@@ -304,7 +311,10 @@ final class LocalLog implements ReplicatedLog {
 
     @Override
     public long timeMillis() {
-        return node.wallClockMillis() - replica.board().clock().differenceMillis();
+        HostedStateMachine hosted = replica.hosted();
+        return hosted != null
+                ? hosted.timeMillis(node.wallClockMillis(), false)
+                : node.wallClockMillis() - replica.board().clock().differenceMillis();
     }
 
     @Override

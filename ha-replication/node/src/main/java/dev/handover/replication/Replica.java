@@ -10,6 +10,7 @@ import dev.handover.Role;
 import dev.handover.archive.NewestEntries;
 import dev.handover.event.HaEvent;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.protocol.Beats;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.LogEntry;
@@ -72,6 +73,7 @@ final class Replica
     private final String label;
     private final LogStore store;
     private final ReplicaProtocol core;
+    private final @Nullable HostedStateMachine hosted;
     private final CoreSteps steps;
     private final EffectExecutor effects;
     private final ConfigurationStoreClient storeClient;
@@ -119,7 +121,8 @@ final class Replica
         core.watchesApplier();
         core.spare().set(SpareSupport.wish(node.options().spare(), node.configurationStore(), node.transport()));
         core.spare().hold(SpareSupport.anyOlder(node.members()));
-        steps = new CoreSteps(core, node);
+        hosted = stateMachine.unwrap() instanceof HostedStateMachine own ? own : null;
+        steps = new CoreSteps(core, node, hosted);
         storeClient = new ConfigurationStoreClient(this, node.configurationStore());
         logWrites = new LogWrites(this, store);
         applied = new GroupApplier(this, stateMachine);
@@ -191,6 +194,12 @@ final class Replica
     @Override
     public Admission admission() {
         return admission;
+    }
+
+    /** Returns the state machine if it is one of the library. */
+    @Nullable
+    HostedStateMachine hosted() {
+        return hosted;
     }
 
     PayloadPool payloads() {
@@ -427,7 +436,7 @@ final class Replica
     void start(List<NodeId> connected) {
         node.applier().run(() -> applied.start(store.recovered()));
         node.loop().readClock();
-        steps.step(new Event.Tick(nowNanos(), node.wallClockMillis()));
+        steps.step(new Event.Tick(nowNanos(), steps.timeMillis()));
         for (NodeId peer : connected) {
             step(new Event.PeerConnected(peer));
         }
@@ -644,6 +653,7 @@ final class Replica
             board.check(nowNanos());
             do {
                 propose();
+                steps.announceCommit();
                 if (steps.hasEffects()) {
                     effects.execute(steps.takeEffects());
                 }
@@ -767,6 +777,9 @@ final class Replica
         board.end(reason);
         storeClient.close();
         node.applier().run(() -> applied.stop(reason));
+        if (hosted != null) {
+            hosted.detach();
+        }
         return noted;
     }
 

@@ -1,5 +1,6 @@
 package dev.handover.testkit;
 
+import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Role;
@@ -12,9 +13,11 @@ import dev.handover.replication.InMemoryNetwork;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.TestNodes;
+import dev.handover.replication.internal.HostedStateMachine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -118,13 +121,21 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
         try {
             for (String name : cluster.names) {
                 cluster.launch(name);
-                cluster.awaitInSync();
+                ReplicatedLog log = cluster.log(name); // below minInSync, it cannot be ready before the next ones run
+                await(() -> name + " is in the in-sync set: " + log, () -> isInSyncSet(log.status()));
             }
+            cluster.awaitInSync();
             return cluster;
         } catch (RuntimeException | Error e) {
             cluster.close();
             throw e;
         }
+    }
+
+    private static boolean isInSyncSet(GroupStatus status) {
+        Configuration configuration = status.configuration();
+        return status.fault() != null // awaitInSync reports it
+                || configuration != null && configuration.isInSync(status.self());
     }
 
     /** Returns the names of the running nodes, including paused ones. */
@@ -277,7 +288,8 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
 
     /**
      * Moves the wall clocks of all nodes forward. Commands that are submitted afterwards have the new time in {@link
-     * dev.handover.replication.Command#timestampMillis}. Timeouts of the nodes do not change.
+     * dev.handover.replication.Command#timestampMillis}. Entries of shared maps age by this time. Timeouts of
+     * the nodes do not change.
      *
      * @param time above zero
      */
@@ -285,6 +297,7 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
         if (time.isNegative() || time.isZero()) {
             throw new IllegalArgumentException("advance by " + time + ": time cannot stand still or go back");
         }
+        skipInHostedMachines(time);
         aheadMillis.addAndGet(time.toMillis());
         for (Member<M> member : members().values()) {
             synchronized (member) {
@@ -294,6 +307,18 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
                         return true;
                     });
                 }
+            }
+        }
+    }
+
+    /** Shared state measures times to live by monotonic clocks, and would ignore the jump of the wall clocks. */
+    private void skipInHostedMachines(Duration time) {
+        Collection<Member<M>> all = members().values();
+        long target =
+                all.stream().mapToLong(member -> member.log.timeMillis()).max().orElse(0) + time.toMillis();
+        for (Member<M> member : all) {
+            if (member.machine.unwrap() instanceof HostedStateMachine hosted) {
+                hosted.skipTo(target);
             }
         }
     }

@@ -1,0 +1,44 @@
+package dev.handover.replication.internal;
+
+import dev.handover.NodeId;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A state machine of the library that works with its node: it is notified when its replica begins and ends, and it
+ * determines the time of its log. Its followers learn of each commit at once. No method may block.
+ */
+public interface HostedStateMachine {
+    /** The replica that runs the state machine. Any thread. */
+    interface Host {
+        /** Returns the replica's log; null if the state machine is wrapped, and perhaps its commands are. */
+        <T> @Nullable T log(Class<T> type);
+
+        /** Returns the node's command time-out. */
+        Duration commandTimeout();
+
+        /** Returns whether the replica began with entries on its disk, whose earlier process has therefore ended. */
+        boolean continuesLog();
+
+        /** Returns the nodes of this site that have announced a replica of the group. */
+        List<NodeId> nodes();
+    }
+
+    /** Called once when the group was joined. Commands may have been applied before. */
+    void attach(Host host);
+
+    /** Called when the replica has ended, possibly several times and before {@link #attach}. */
+    void detach();
+
+    /**
+     * Returns the time that a command would have now, in milliseconds since 1970. Any thread.
+     *
+     * @param wallMillis the node's wall clock
+     * @param settled whether this replica leads and has applied its whole log
+     */
+    long timeMillis(long wallMillis, boolean settled);
+
+    /** For the test kit: continues as if the time up to this value of {@link #timeMillis} had passed. */
+    void skipTo(long millis);
+}
