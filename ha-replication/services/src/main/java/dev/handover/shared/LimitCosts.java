@@ -17,6 +17,16 @@ final class LimitCosts {
         return Math.max(BURST_NANOS, perNanos / permits);
     }
 
+    /** Returns for how long the permits of a limit are used up at most. */
+    static long longestDebt(long permits, long perNanos) {
+        return MOST_BURSTS * burst(permits, perNanos);
+    }
+
+    /** Returns a report that shortens the debt of a limit to one second, whatever its numbers were before. */
+    static Request.Used remission(String name) {
+        return new Request.Used(name, 1, BURST_NANOS, 0);
+    }
+
     /** Returns until when permits are used up after an instance has reported some. */
     static long charge(long usedUp, long nanos, Request.Used used) {
         double cost = (double) used.count() * used.perNanos() / used.permits();

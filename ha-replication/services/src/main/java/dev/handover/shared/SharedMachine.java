@@ -4,6 +4,7 @@ import dev.handover.CommandRejectedException;
 import dev.handover.replication.Command;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.StateSnapshot;
+import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.shared.Content.Claim;
 import dev.handover.shared.Content.Entry;
 import dev.handover.shared.Content.LockState;
@@ -14,19 +15,51 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Applies requests. The state can be read on any thread. */
-final class SharedMachine implements StateMachine {
+final class SharedMachine implements StateMachine, HostedStateMachine {
+    /** A rate limit whose permits are used up for a shorter time does not keep the log's time from being corrected. */
+    private static final long SHORT_DEBT_MILLIS = 2000;
+
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final MapListeners mapListeners = new MapListeners();
+    private final SteadyClock clock = new SteadyClock();
+    private final Consumer<SharedMachine> onAttach;
     private volatile Content content = Content.EMPTY;
-    /** What the application uses on the log with which this was joined last. Guarded by this. */
-    @Nullable
-    Object front;
+    private volatile long lastIndex;
+    /** The log time until which the permits of some rate limit are used up. */
+    private volatile long usedUpMillis;
+
+    private volatile @Nullable Host host;
+    private volatile boolean wasReady;
+    private volatile @Nullable Front front;
+    private volatile boolean detached;
+
+    /** What the application uses on the log with which this was joined last. */
+    interface Front {
+        void end();
+    }
+
+    SharedMachine() {
+        this(machine -> {});
+    }
+
+    /** @param onAttach called when a node has joined a group with this state machine */
+    SharedMachine(Consumer<SharedMachine> onAttach) {
+        this.onAttach = onAttach;
+    }
 
     /** Returns the newest state of this replica. */
     Content content() {
         return content;
+    }
+
+    /** Returns the index of the last command in {@link #content}, or a lower one. */
+    long lastIndex() {
+        return lastIndex;
     }
 
     /** Calls the listener after each change, on the node's own thread, so it must return at once. */
@@ -38,17 +71,112 @@ final class SharedMachine implements StateMachine {
         listeners.remove(listener);
     }
 
+    MapListeners mapListeners() {
+        return mapListeners;
+    }
+
     private void become(Content next) {
-        if (next != content) {
+        Content before = content;
+        if (next != before) {
             content = next;
             listeners.forEach(Runnable::run);
+            mapListeners.changed(before.maps(), next.maps());
+        }
+    }
+
+    // ---- the node
+
+    /** Returns the replica; null before the group is joined, or if a wrapper hides this state machine from the node. */
+    @Nullable
+    Host host() {
+        return host;
+    }
+
+    @Nullable
+    Front front() {
+        return front;
+    }
+
+    void front(Front next) {
+        front = next;
+        if (detached) {
+            next.end();
         }
     }
 
     @Override
+    public void attach(Host replica) {
+        host = replica;
+        detached = false;
+        mapListeners.begin();
+        onAttach.accept(this);
+    }
+
+    @Override
+    public void detach() {
+        detached = true;
+        Front present = front;
+        if (present != null) {
+            present.end();
+        }
+        mapListeners.end();
+    }
+
+    /** Notes that this copy has everything that was committed a moment ago. */
+    void ready() {
+        wasReady = true;
+        clock.expectPresent();
+    }
+
+    /** Returns whether this copy has been up to date at some time. */
+    boolean wasReady() {
+        return wasReady;
+    }
+
+    // ---- time
+
+    /** Returns whether the log's time is measured, and not guessed from the wall clock. */
+    boolean knowsTime() {
+        return clock.isCalibrated();
+    }
+
+    @Override
+    public long timeMillis(long wallMillis, boolean settled) {
+        long nanos = System.nanoTime();
+        if (settled && !hasDeadlines(clock.estimate(nanos))) {
+            clock.set(wallMillis, nanos);
+        }
+        return clock.read(wallMillis, nanos);
+    }
+
+    @Override
+    public void skipTo(long millis) {
+        clock.skipTo(millis, System.nanoTime());
+    }
+
+    /** Returns whether a jump of the log's time would end something too early. */
+    private boolean hasDeadlines(long millis) {
+        return content.maps().dueMillis() != Trie.Timed.NEVER || usedUpMillis > millis + SHORT_DEBT_MILLIS;
+    }
+
+    private void noteDebt(Content.Limits limits, Content.@Nullable LimitState limit) {
+        if (limit != null) {
+            long debtMillis = TimeUnit.NANOSECONDS.toMillis(limit.usedUpNanos() - limits.nanos());
+            usedUpMillis = Math.max(usedUpMillis, limits.millis() + debtMillis);
+        }
+    }
+
+    // ---- commands
+
+    @Override
     public byte[] apply(Command command) {
-        Content now = content;
-        Request request = Request.of(command.payload());
+        clock.observe(command.timestampMillis(), System.nanoTime(), hasDeadlines(command.timestampMillis()));
+        byte[] answer = apply(content, Request.of(command.payload()), command);
+        lastIndex = command.index();
+        return answer;
+    }
+
+    private byte[] apply(Content now, Request request, Command command) {
         if (request instanceof Request.Set set) {
             long millis = command.timestampMillis();
             return apply(now.expired(set.map(), set.key(), millis), set, command.index(), millis);
@@ -76,7 +204,9 @@ final class SharedMachine implements StateMachine {
         }
         if (request instanceof Request.Use use) {
             become(now.used(use, command.timestampMillis()));
-            return Answers.limits(content.limits(), use.limits());
+            Content.Limits limits = content.limits();
+            use.limits().forEach(used -> noteDebt(limits, limits.all().get(used.name())));
+            return Answers.limits(limits, use.limits());
         }
         return Answers.number(applyToLocks(now, request, command));
     }
@@ -142,7 +272,13 @@ final class SharedMachine implements StateMachine {
 
     @Override
     public void onLeader(long epoch) {
+        clock.lead(System.nanoTime());
         listeners.forEach(Runnable::run); // the leader has more to do
+    }
+
+    @Override
+    public void onFollower(long epoch) {
+        clock.follow();
     }
 
     @Override
@@ -153,6 +289,8 @@ final class SharedMachine implements StateMachine {
 
     @Override
     public void restore(InputStream in) throws IOException {
-        become(ContentCodec.read(new DataInputStream(new BufferedInputStream(in))));
+        Content restored = ContentCodec.read(new DataInputStream(new BufferedInputStream(in)));
+        restored.limits().all().forEach((name, limit) -> noteDebt(restored.limits(), limit));
+        become(restored);
     }
 }

@@ -5,11 +5,11 @@ import dev.handover.replication.Consistency;
 import dev.handover.replication.typed.Codec;
 import dev.handover.shared.Content.Entry;
 import dev.handover.shared.Request.Condition;
+import dev.handover.shared.Updates.Update;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -27,16 +27,14 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the type of the values, which must not be modified after they were passed to this map
  */
 public final class SharedMap<K, V> {
-    private static final int STRIPES = 64;
     /** Whatever lives longer lives for ever. */
     private static final Duration LONGEST = Duration.ofDays(365 * 1000L);
 
     private final Calls calls;
     private final SharedMachine machine;
+    private final Updates updates;
     private final String name;
     private final Codec<V> codec;
-    /** Calls that depend on the present value wait for each other here, instead of competing in the group. */
-    private final ReentrantLock[] turns = new ReentrantLock[STRIPES];
 
     /**
      * A change of one entry, for listeners.
@@ -46,14 +44,12 @@ public final class SharedMap<K, V> {
      */
     public record Change<K, V>(K key, @Nullable V before, @Nullable V after) {}
 
-    SharedMap(Calls calls, SharedMachine machine, String name, Codec<V> codec) {
+    SharedMap(Calls calls, SharedMachine machine, Updates updates, String name, Codec<V> codec) {
         this.calls = calls;
         this.machine = machine;
+        this.updates = updates;
         this.name = name;
         this.codec = codec;
-        for (int i = 0; i < STRIPES; i++) {
-            turns[i] = new ReentrantLock();
-        }
     }
 
     private static String text(Object key) {
@@ -71,7 +67,7 @@ public final class SharedMap<K, V> {
         }
     }
 
-    V decode(String key, Entry entry) {
+    private V decode(String key, Entry entry) {
         try {
             return codec.decode(entry.value().clone());
         } catch (Exception e) {
@@ -89,11 +85,7 @@ public final class SharedMap<K, V> {
     /** Returns the value, with everything that was written before this call on any instance; null if there is none. */
     public @Nullable V get(K key) {
         String text = text(key);
-        return decodeOrNull(text, newest(text));
-    }
-
-    private @Nullable Entry newest(String key) {
-        return calls.read(() -> machine.content().map(name).get(key));
+        return decodeOrNull(text, calls.read(() -> updates.local(name, text)));
     }
 
     /** Sets the value, which then has no time to live. */
@@ -102,11 +94,12 @@ public final class SharedMap<K, V> {
     }
 
     /**
-     * Sets the value, and removes it when the time has passed. It never lives shorter, and a little longer if the
-     * leader is replaced or busy then. {@link #replace} and {@link #compute} do not change the time, and {@link
+     * Sets the value, and removes it when the time has passed. It never lives shorter, and is not returned
+     * afterwards. {@link #replace} and {@link #compute} do not change the time, and {@link
      * #put(Object, Object)} ends it.
      *
-     * @param timeToLive above zero, in milliseconds, which the leader's clock measures
+     * @param timeToLive above zero, in milliseconds. Monotonic clocks measure it; a wall clock measures only the time
+     *     during which no instance runs
      */
     public void put(K key, V value, Duration timeToLive) {
         put(text(key), value, millis(timeToLive));
@@ -149,17 +142,40 @@ public final class SharedMap<K, V> {
         return Answers.number(calls.submit(new Request.Set(name, text(key), Condition.NONE, 0, 0, null))) != 0;
     }
 
-    /** Replaces the value if it equals {@code expected}, and returns whether it did. */
+    /**
+     * Replaces the value if it equals {@code expected} or is encoded as the same bytes, and returns whether it did.
+     *
+     * @throws IllegalArgumentException if values cannot be compared in either way
+     */
     public boolean replace(K key, V expected, V value) {
         Objects.requireNonNull(expected, "expected");
         String text = text(key);
         byte[] bytes = encode(text, value);
-        Boolean replaced = update(
+        Boolean replaced = updates.update(
+                name,
                 text,
-                present -> expected.equals(decodeOrNull(text, present))
+                present -> present != null && matches(text, expected, present)
                         ? new Update<>(bytes, true)
                         : new Update<>(present == null ? null : present.value(), false));
         return Boolean.TRUE.equals(replaced);
+    }
+
+    private boolean matches(String key, V expected, Entry entry) {
+        V present = decode(key, entry);
+        if (Objects.deepEquals(expected, present)) {
+            return true;
+        }
+        byte[] encoded = encode(key, present); // the stored bytes may have an older format
+        if (Arrays.equals(encoded, encode(key, expected))) {
+            return true;
+        }
+        V again = decode(key, entry);
+        if (!Objects.deepEquals(present, again) && !Arrays.equals(encoded, encode(key, again))) {
+            throw new IllegalArgumentException("map '" + name + "': replace can never succeed, because "
+                    + expected.getClass().getName() + " has no equals method and the codec gives other bytes each"
+                    + " time. Add equals, or use compute");
+        }
+        return false;
     }
 
     /**
@@ -171,77 +187,15 @@ public final class SharedMap<K, V> {
      *     modify its argument and return it. If it throws for the newest value, nothing has changed, and the caller
      *     gets the exception
      * @return what the function has returned at last
+     * @throws dev.handover.OverloadedException if other calls have kept this one from its turn for the command
+     *     time-out, or this thread was interrupted while it waited; nothing has changed
      */
     public @Nullable V compute(K key, UnaryOperator<@Nullable V> change) {
         String text = text(key);
-        return update(text, present -> {
+        return updates.update(name, text, present -> {
             V after = change.apply(decodeOrNull(text, present));
             return new Update<>(after == null ? null : encode(text, after), after);
         });
-    }
-
-    /**
-     * What a call makes of an entry.
-     *
-     * @param value the new value; null removes the entry
-     * @param result what the call returns
-     */
-    private record Update<R>(byte @Nullable [] value, @Nullable R result) {}
-
-    private interface Updater<R> {
-        Update<R> apply(@Nullable Entry present);
-    }
-
-    /**
-     * Begins with the local copy of the entry, which may be old. So every outcome of the function is confirmed, also an
-     * exception and a value that stays the same.
-     */
-    private <R> @Nullable R update(String key, Updater<R> function) {
-        ReentrantLock turn = turns[Math.floorMod(key.hashCode(), STRIPES)];
-        turn.lock();
-        try {
-            Entry present = machine.content().map(name).get(key);
-            while (true) {
-                long version = version(present);
-                Update<R> update;
-                try {
-                    update = function.apply(present);
-                } catch (RuntimeException e) {
-                    present = newest(key);
-                    if (version(present) == version) {
-                        throw e;
-                    }
-                    continue;
-                }
-                if (Arrays.equals(update.value, present == null ? null : present.value())) {
-                    present = newest(key);
-                    if (version(present) == version) {
-                        return update.result;
-                    }
-                    continue;
-                }
-                Condition condition = present == null ? Condition.ABSENT : Condition.VERSION;
-                byte[] answer = calls.submit(new Request.Set(name, key, condition, version, 0, update.value));
-                if (answer[0] == Answers.STORED) {
-                    return update.result;
-                }
-                present = Answers.present(answer);
-            }
-        } finally {
-            turn.unlock();
-        }
-    }
-
-    /** After a snapshot was installed, all entries are other objects. */
-    private static boolean isSame(@Nullable Entry one, @Nullable Entry other) {
-        return one != null
-                && other != null
-                && one.version() == other.version()
-                && Arrays.equals(one.value(), other.value());
-    }
-
-    private static long version(@Nullable Entry entry) {
-        return entry == null ? 0 : entry.version();
     }
 
     /** Returns all entries as they are now, with everything that was written before this call on any instance. */
@@ -251,40 +205,42 @@ public final class SharedMap<K, V> {
 
     /**
      * Returns all entries at one moment. The result never changes, and costs nothing but the values that are read from
-     * it. With {@link Consistency#LOCAL}, this instance answers without a message, also while the others are away; the
-     * newest changes of other instances may be missing.
+     * it. With {@link Consistency#LOCAL}, this instance answers without a message, also while the others are away. The
+     * result then has all changes that this instance has made, and may lack the newest ones of other instances.
+     *
+     * @throws dev.handover.StaleReadException if this instance's copy is so far behind that it lacks one of its own
+     *     changes for the command time-out
      */
     public Map<K, V> view(Consistency consistency) {
-        Trie<Entry> entries = consistency == Consistency.LOCAL
-                ? machine.content().map(name)
-                : calls.read(() -> machine.content().map(name));
-        return new MapView<>(this, entries);
+        if (consistency != Consistency.LOCAL) {
+            return calls.read(this::localView);
+        }
+        calls.awaitOwnChanges();
+        return localView();
+    }
+
+    private Map<K, V> localView() {
+        Trie<Entry> entries = machine.content().map(name);
+        return new MapView<>(
+                this::decode,
+                entries,
+                entries.dueMillis() == Trie.Timed.NEVER ? 0 : calls.log().timeMillis());
     }
 
     /**
      * Calls the listener with all present entries and then after each change, on a thread of its own. If it is slow, it
-     * skips intermediate values, but never the last one. Its exceptions are logged.
+     * skips intermediate values, but never the last one. It also skips values that cannot be decoded. These and its
+     * exceptions are logged. An entry whose time to live has ended is reported when the leader has removed it.
      *
-     * @return ends the thread. Close it before the node
+     * @return ends the thread, which also ends with the node
      */
+    @SuppressWarnings("unchecked") // keys are text
     public Registration onChange(Consumer<Change<K, V>> listener) {
-        return ChangeWatch.start("handover-" + name + "-changes", machine, new ChangeWatch.Step() {
-            private Trie<Entry> seen = Trie.empty();
-
-            @Override
-            @SuppressWarnings("unchecked") // keys are text
-            public void run(ChangeWatch watch) {
-                Trie<Entry> now = machine.content().map(name);
-                Trie<Entry> before = seen;
-                seen = now;
-                now.differences(before, (key, old, changed) -> {
-                    if (!isSame(old, changed)) {
-                        watch.call(() -> listener.accept(
-                                new Change<>((K) key, decodeOrNull(key, old), decodeOrNull(key, changed))));
-                    }
-                });
-            }
-        });
+        return ChangeWatch.start(
+                machine,
+                name,
+                this::decode,
+                (key, before, after) -> listener.accept(new Change<>((K) key, before, after)));
     }
 
     @Override

@@ -3,11 +3,14 @@
  * and rate limits. The main type is {@link dev.handover.shared.SharedState}.
  */
 /*
- * The internal classes: `SharedMachine` applies `Request`s to a `Content`, which is immutable, so that readers,
- * snapshots and listeners never delay commands. `Trie` is the map in it. `Calls` sends requests and waits for answers.
- * `LockDesk` knows who waits for locks here, and frees those of processes that are gone (`EndedProcesses`).
- * `ChangeWatch` calls listeners. `Expiry` removes entries that are due.
- * `LimitBucket` gives the permits of a rate limit, `LimitDesk` reports them, and `LimitCosts` charges them.
+ * `SharedMachine` applies `Request`s to a `Content`, which is immutable, so that readers, snapshots and listeners never
+ * delay commands. `Trie` is the map in it. `Calls` sends requests and waits for answers.
+ * Maps: `Updates` runs `compute` and `replace`, `ChangeWatch` calls a listener, `SteadyClock` measures times to live,
+ * and `Expiry` removes entries that are due.
+ * Locks: `LockManager` has those of this process. `LockSupervisor` frees those of processes that are gone
+ * (`EndedProcesses`, `SilenceDetector`).
+ * Rate limits: `LimitBucket` gives permits, `LimitDesk` reports them to a `LimitGroup`, and `LimitCosts` charges them.
+ * Memory: `Quota` announces a state's part of the `HeapBudget` of its process.
  */
 @NullMarked
 package dev.handover.shared;

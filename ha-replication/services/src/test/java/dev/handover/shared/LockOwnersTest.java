@@ -72,6 +72,23 @@ class LockOwnersTest {
     }
 
     @Test
+    void shouldFreeTheLocksOfAnEndedProcessWithoutASharedStateOnTheLeader() {
+        assertThat(on("node-3").tryLock("billing", Duration.ZERO)).isNotNull();
+        cluster.kill("node-3");
+        assertThat(on("node-2").tryLock("billing", Duration.ofSeconds(60))).isNotNull();
+    }
+
+    @Test
+    void shouldReleaseALockThatWasGrantedAfterItsCallHadGivenUp() {
+        SharedState state = on("node-2");
+        assertThat(state.tryLock("first", Duration.ZERO)).isNotNull();
+        Content content = cluster.read("node-2", machine -> ((SharedMachine) machine).content());
+        UUID process = content.locks().get("first").holder().process();
+        state.calls().submit(new Request.Lock("billing", "node-2", process, 99, false));
+        assertThat(on("node-1").tryLock("billing", Duration.ofSeconds(60))).isNotNull();
+    }
+
+    @Test
     void shouldEndAWaitWhenTheNodeIsClosed() throws Exception {
         assertThat(on("node-1").tryLock("billing", Duration.ZERO)).isNotNull();
         Future<SharedLock> call = waitOn("node-2");

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.replication.Command;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -154,6 +156,104 @@ class MapChangesTest {
                 }))
                 .hasMessage("sold out");
         assertThat(stock.get("tea")).isEqualTo("0");
+    }
+
+    @Test
+    void shouldReplaceValuesThatHaveNoEquals() {
+        SharedMap<String, byte[]> arrays =
+                shared.map("arrays", Codec.text(bytes -> new String(bytes, UTF_8), text -> text.getBytes(UTF_8)));
+        arrays.put("k", new byte[] {1});
+        assertThat(arrays.replace("k", new byte[] {2}, new byte[] {3})).isFalse();
+        assertThat(arrays.replace("k", arrays.get("k"), new byte[] {3})).isTrue();
+
+        SharedMap<String, StringBuilder> texts =
+                shared.map("texts", Codec.text(String::valueOf, text -> new StringBuilder(text.strip())));
+        shared.map("texts").put("k", " an older format ");
+        assertThat(texts.replace("k", new StringBuilder("other"), new StringBuilder()))
+                .isFalse();
+        assertThat(texts.replace("k", texts.get("k"), new StringBuilder("new"))).isTrue();
+        assertThat(texts.get("k")).hasToString("new");
+    }
+
+    @Test
+    void shouldRefuseAReplaceThatCanNeverSucceed() {
+        AtomicInteger nonce = new AtomicInteger();
+        SharedMap<String, StringBuilder> sealed = shared.map("sealed", new Codec<>() {
+            @Override
+            public byte[] encode(StringBuilder value) {
+                return new byte[] {(byte) nonce.incrementAndGet()};
+            }
+
+            @Override
+            public StringBuilder decode(byte[] bytes) {
+                return new StringBuilder();
+            }
+        });
+        sealed.put("k", new StringBuilder());
+        assertThatThrownBy(() -> sealed.replace("k", sealed.get("k"), new StringBuilder()))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("java.lang.StringBuilder has no equals");
+    }
+
+    @Test
+    void shouldGiveAListenerTheRepairOfAValueThatCouldNotBeDecoded() throws Exception {
+        BlockingQueue<String> refused = new LinkedBlockingQueue<>();
+        SharedMap<String, Long> numbers = shared.map("m", Codec.text(String::valueOf, text -> {
+            if (text.contains(".")) {
+                refused.add(text);
+            }
+            return Long.valueOf(text);
+        }));
+        BlockingQueue<SharedMap.Change<String, Long>> changes = new LinkedBlockingQueue<>();
+        numbers.onChange(changes::add);
+        for (String key : List.of("repaired", "removed")) {
+            numbers.put(key, 1L);
+            assertThat(changes.poll(30, TimeUnit.SECONDS)).isEqualTo(new SharedMap.Change<>(key, null, 1L));
+        }
+        for (String key : List.of("repaired", "repaired", "removed", "never good", "good later")) {
+            shared.map("m").put(key, "2.5");
+            assertThat(refused.poll(30, TimeUnit.SECONDS)).isEqualTo("2.5");
+        }
+        assertThat(numbers.view().keySet()).as("needs no values").hasSize(4).contains("never good");
+        assertThat(List.copyOf(numbers.view().keySet())).hasSize(4);
+
+        numbers.remove("never good");
+        numbers.put("repaired", 3L);
+        assertThat(changes.poll(30, TimeUnit.SECONDS)).isEqualTo(new SharedMap.Change<>("repaired", 1L, 3L));
+        numbers.remove("removed");
+        assertThat(changes.poll(30, TimeUnit.SECONDS)).isEqualTo(new SharedMap.Change<>("removed", 1L, null));
+        numbers.put("good later", 4L);
+        assertThat(changes.poll(30, TimeUnit.SECONDS)).isEqualTo(new SharedMap.Change<>("good later", null, 4L));
+    }
+
+    @Test
+    void shouldWakeOnlyTheListenersOfAMapThatChanges() {
+        SharedMachine machine = new SharedMachine();
+        List<String> woken = new ArrayList<>();
+        for (String map : List.of("m", "other")) {
+            machine.mapListeners().add(map, new MapListeners.Listener() {
+                @Override
+                public void changed() {
+                    woken.add(map);
+                }
+
+                @Override
+                public void ended() {}
+            });
+        }
+        put(machine, 1, "k");
+        machine.apply(new Command(2, 1, 1, new Request.Add("m", 1).toBytes()));
+        assertThat(woken).containsExactly("m");
+    }
+
+    @Test
+    void shouldEndTheThreadOfAListenerWithItsNode() throws Exception {
+        BlockingQueue<Thread> threads = new LinkedBlockingQueue<>();
+        shared.map("m").onChange(change -> threads.add(Thread.currentThread()));
+        shared.map("m").put("k", "v");
+        Thread thread = threads.poll(30, TimeUnit.SECONDS);
+        cluster.stop("node-1");
+        Await.until("the thread has ended", () -> !thread.isAlive());
     }
 
     private static void put(SharedMachine machine, long index, String key) {

@@ -35,7 +35,7 @@ class SharedSampleTest {
     void shouldFindWrappedStateAndLookAtABoundedNumberOfNames(@TempDir Path directory) throws Exception {
         Content content = Content.EMPTY;
         for (int i = 0; i < 10_000; i++) {
-            content = content.withCounter("n" + i, i);
+            content = content.withCounter("n" + i, i + 1);
         }
         ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
         ContentCodec.write(content, snapshot);
@@ -54,8 +54,8 @@ class SharedSampleTest {
             assertThat(sample.counters())
                     .hasSize(SharedStatus.MOST_ITEMS)
                     .as("only a look at all names finds the first ones")
-                    .isNotEqualTo(
-                            SharedStatus.of(GROUP, content, Integer.MAX_VALUE).counters());
+                    .isNotEqualTo(SharedStatus.of(GROUP, content, Long.MAX_VALUE, Integer.MAX_VALUE)
+                            .counters());
         }
     }
 }

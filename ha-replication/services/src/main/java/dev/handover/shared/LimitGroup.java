@@ -1,0 +1,105 @@
+package dev.handover.shared;
+
+import dev.handover.Configuration;
+import dev.handover.NodeId;
+import dev.handover.replication.GroupStatus;
+import dev.handover.replication.internal.HostedStateMachine.Host;
+import dev.handover.shared.LimitDesk.Mode;
+import dev.handover.shared.LimitDesk.Share;
+import dev.handover.timing.Timers;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** The replica of a shared state, as its rate limits see it. Any thread. */
+final class LimitGroup implements LimitDesk.Group {
+    /** How long the replica's status is used, because each permit needs it. */
+    private static final long STATUS_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final Calls calls;
+    private final SharedMachine machine;
+    private final Quota quota;
+    private final CopyConfirmations confirmations;
+    private volatile Share share = new Share(Mode.UNKNOWN, 1, 0, System.nanoTime());
+    private volatile long lookedNanos;
+
+    LimitGroup(Calls calls, SharedMachine machine, Quota quota, CopyConfirmations confirmations) {
+        this.calls = calls;
+        this.machine = machine;
+        this.quota = quota;
+        this.confirmations = confirmations;
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public long timeMillis() {
+        return machine.knowsTime() ? calls.log().timeMillis() : 0;
+    }
+
+    @Override
+    public void after(long nanos, Runnable task) {
+        Timers.SHARED.after(nanos, TimeUnit.NANOSECONDS, task);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> send(Request.Use use) {
+        return calls.send(use);
+    }
+
+    @Override
+    public Content.Limits limits() {
+        return machine.content().limits();
+    }
+
+    @Override
+    public boolean hasRoom() {
+        return quota.hasRoomForLimit();
+    }
+
+    @Override
+    public void startConfirmations() {
+        confirmations.start();
+    }
+
+    @Override
+    public boolean isConfirmed(long nanos) {
+        return confirmations.isConfirmed(nanos);
+    }
+
+    @Override
+    public Share share(long nanos) {
+        Share known = share;
+        if (known.mode() == Mode.UNKNOWN ? machine.wasReady() : nanos - lookedNanos > STATUS_NANOS) {
+            lookedNanos = nanos;
+            share = known = look(known, nanos);
+        }
+        return known;
+    }
+
+    private Share look(Share before, long nanos) {
+        GroupStatus status = calls.log().status();
+        Configuration configuration = status.configuration();
+        if (configuration == null) {
+            return before;
+        }
+        Host host = machine.host();
+        NodeId self = status.self().node();
+        TreeSet<NodeId> nodes = new TreeSet<>();
+        nodes.add(self);
+        if (host != null) {
+            nodes.addAll(host.nodes());
+        }
+        Mode mode = Mode.FOLLOWING;
+        if (!configuration.followsOtherSite()) {
+            configuration.inSync().forEach(replica -> nodes.add(replica.node()));
+            boolean refuses = configuration.inSync().size() < configuration.minInSync() || status.stalled() != null;
+            mode = refuses ? Mode.REFUSING : Mode.REPORTING;
+        }
+        long since = mode == before.mode() || before.mode() == Mode.UNKNOWN ? before.sinceNanos() : nanos;
+        return new Share(mode, nodes.size(), nodes.headSet(self).size(), since);
+    }
+}

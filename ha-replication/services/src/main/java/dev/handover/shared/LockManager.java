@@ -1,0 +1,287 @@
+package dev.handover.shared;
+
+import dev.handover.HandoverException;
+import dev.handover.NotLeaderException;
+import dev.handover.RedundancyException;
+import dev.handover.logging.Loggers;
+import dev.handover.shared.Content.Claim;
+import dev.handover.shared.Content.LockState;
+import dev.handover.shared.Content.Process;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Gets and releases the locks of this process. While it has any, it sends a sign of life every two seconds. Each one
+ * that is applied renews a lease, which ends before the leader may take the process for silent.
+ */
+final class LockManager implements Runnable {
+    private static final Logger LOG = Loggers.of(LockManager.class);
+    private static final long ALIVE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** How long a check of a lock waits for the group, also beyond the lease. */
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long LEASE_NANOS = SilenceDetector.SILENCE_NANOS - 2 * CHECK_NANOS;
+    /** Given to a waiting call instead of a token. */
+    private static final long ASK_AGAIN = 0;
+
+    private final Calls calls;
+    private final SharedMachine machine;
+    private final String node;
+    private final UUID process = UUID.randomUUID();
+    private final LockSupervisor supervisor;
+    private final AtomicLong requests = new AtomicLong();
+    private final Map<Claim, Waiter> waiters = new ConcurrentHashMap<>();
+    /** Claims that are not released yet. */
+    private final Set<Claim> own = ConcurrentHashMap.newKeySet();
+
+    private final AtomicLong leaseEndNanos = new AtomicLong(System.nanoTime());
+    private volatile long nextSignNanos = System.nanoTime();
+    private volatile CompletableFuture<?> releases = CompletableFuture.completedFuture(null);
+    private volatile Trie<LockState> seen;
+
+    /** A call that waits for a lock. */
+    private static final class Waiter {
+        final BlockingQueue<Long> tokens = new LinkedBlockingQueue<>();
+        /** Whether the group has answered the request, and queued it. */
+        volatile boolean queued;
+        /** Whether the group may have the request. */
+        boolean sent;
+    }
+
+    LockManager(Calls calls, SharedMachine machine) {
+        this.calls = calls;
+        this.machine = machine;
+        node = calls.log().status().self().node().value();
+        supervisor = new LockSupervisor(calls, machine, process, this::maintain, this::wakeAll);
+        seen = machine.content().locks();
+        machine.listen(this);
+        supervisor.changed(machine.content());
+    }
+
+    /** After each command, on the node's own thread. */
+    @Override
+    public void run() {
+        Content now = machine.content();
+        Trie<LockState> before = seen;
+        seen = now.locks();
+        if (!waiters.isEmpty()) {
+            now.locks().differences(before, (name, old, lock) -> {
+                if (lock != null && (old == null || old.token() != lock.token())) {
+                    Waiter waiter = waiters.get(lock.holder());
+                    if (waiter != null) {
+                        waiter.tokens.add(lock.token());
+                    }
+                }
+            });
+        }
+        supervisor.changed(now);
+    }
+
+    @Nullable
+    SharedLock tryLock(String name, long patienceNanos) {
+        return tryLock(name, patienceNanos, Calls.UNLIMITED);
+    }
+
+    /**
+     * Returns the lock; null if it was not free in time, or this thread was interrupted.
+     *
+     * @param answerNanos how long to wait for each answer of the group
+     */
+    @Nullable
+    SharedLock tryLock(String name, long patienceNanos, long answerNanos) {
+        Claim claim = new Claim(process, requests.incrementAndGet());
+        Request.Lock request = new Request.Lock(name, node, process, claim.request(), patienceNanos > 0);
+        Waiter waiter = new Waiter();
+        waiters.put(claim, waiter);
+        own.add(claim);
+        long token = 0;
+        try {
+            token = acquire(request, waiter, patienceNanos, answerNanos);
+            return token == 0 ? null : new SharedLock(this, name, claim, token);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return null;
+        } catch (HandoverException e) {
+            if (Thread.currentThread().isInterrupted()) {
+                return null;
+            }
+            throw e.retry() == HandoverException.Retry.MAY_APPLY_TWICE
+                    ? new NotLeaderException("lock '" + name + "' was not granted in time, and the request is"
+                            + " withdrawn; try again (" + e.getMessage() + ")")
+                    : e;
+        } finally {
+            waiters.remove(claim);
+            if (token == 0 && waiter.sent) {
+                release(name, claim);
+            } else if (token == 0) {
+                own.remove(claim);
+            }
+        }
+    }
+
+    /** Returns the token; 0 if the lock was not granted in time. */
+    private long acquire(Request.Lock request, Waiter waiter, long patienceNanos, long answerNanos)
+            throws InterruptedException {
+        long sentNanos = System.nanoTime();
+        long token;
+        try {
+            token = Answers.number(calls.submit(request, answerNanos));
+        } catch (HandoverException e) {
+            waiter.sent = !Calls.isRefusal(e);
+            throw e;
+        }
+        if (token == 0 && !request.queued()) {
+            return 0;
+        }
+        waiter.sent = true;
+        renewed(sentNanos);
+        supervisor.start();
+        long begun = System.nanoTime();
+        while (token == 0) {
+            waiter.queued = true;
+            Long next = waiter.tokens.poll(patienceNanos - (System.nanoTime() - begun), TimeUnit.NANOSECONDS);
+            waiter.queued = false;
+            if (next == null) {
+                return 0;
+            }
+            token = next != ASK_AGAIN ? next : Answers.number(calls.submit(request, answerNanos));
+        }
+        return token;
+    }
+
+    /** Returns whether another process has the lock or waits for it. */
+    boolean isWantedElsewhere(LockState lock) {
+        return !lock.holder().process().equals(process)
+                || lock.waiting().stream().anyMatch(claim -> !claim.process().equals(process));
+    }
+
+    /** Releases a lock, or withdraws a request for it. If that fails, {@link #maintain} repeats it. */
+    void release(String name, Claim claim) {
+        if (own.remove(claim)) {
+            calls.send(new Request.Unlock(name, process, claim.request()));
+        }
+    }
+
+    // ---- the lease
+
+    private void renewed(long sentNanos) {
+        leaseEndNanos.accumulateAndGet(sentNanos + LEASE_NANOS, (end, next) -> next - end > 0 ? next : end);
+    }
+
+    boolean isHeld(String name, Claim claim, long token) {
+        long begun = System.nanoTime();
+        long leaseNanos = leaseEndNanos.get() - begun;
+        long patienceNanos = Math.max(leaseNanos, CHECK_NANOS);
+        try {
+            if (leaseNanos <= 0 && own.contains(claim)) {
+                renewNow();
+            }
+            return calls.read(
+                    () -> {
+                        LockState lock = machine.content().locks().get(name);
+                        return lock != null && lock.holder().equals(claim) && lock.token() == token;
+                    },
+                    patienceNanos - (System.nanoTime() - begun));
+        } catch (HandoverException e) {
+            LOG.debug("lock '{}' cannot be confirmed", name, e);
+            return false;
+        }
+    }
+
+    private void renewNow() {
+        long sentNanos = System.nanoTime();
+        try {
+            calls.submit(new Request.Alive(process), CHECK_NANOS);
+            renewed(sentNanos);
+        } catch (RedundancyException e) {
+            LOG.debug("no lease is needed while all writes are refused, because no lock is taken away then", e);
+        }
+    }
+
+    /**
+     * Sends a sign of life, and brings the group's locks in line with the calls of this process. Returns whether this
+     * process has locks or waits for some. Called twice a second while any process does.
+     */
+    private boolean maintain(Content now) {
+        Map<Claim, String> known = claimsIn(now);
+        waiters.forEach((claim, waiter) -> {
+            if (waiter.queued && !known.containsKey(claim)) { // it was dropped because this process was silent
+                waiter.queued = false;
+                waiter.tokens.add(ASK_AGAIN);
+            }
+        });
+        if (!calls.followsOtherSite()) {
+            known.keySet().removeIf(own::contains);
+            releaseAgain(known);
+            signOfLife();
+        }
+        return !own.isEmpty();
+    }
+
+    /** Returns the claims of this process that the group has, with the names of their locks. */
+    private Map<Claim, String> claimsIn(Content now) {
+        Map<Claim, String> claims = new HashMap<>();
+        Process self = now.processes().get(process.toString());
+        if (self != null) {
+            self.claims().forEach((name, times) -> {
+                LockState lock = Objects.requireNonNull(now.locks().get(name));
+                List<Claim> all = new ArrayList<>(lock.waiting());
+                all.add(lock.holder());
+                all.stream().filter(claim -> claim.process().equals(process)).forEach(claim -> claims.put(claim, name));
+            });
+        }
+        return claims;
+    }
+
+    private void releaseAgain(Map<Claim, String> released) {
+        if (releases.isDone()) {
+            released.forEach(
+                    (claim, name) -> releases = calls.send(new Request.Unlock(name, process, claim.request())));
+        }
+    }
+
+    private void signOfLife() {
+        long nanos = System.nanoTime();
+        if (own.isEmpty() || nanos - nextSignNanos < 0) {
+            return;
+        }
+        nextSignNanos = nanos + ALIVE_NANOS;
+        calls.send(new Request.Alive(process)).whenComplete((answer, failure) -> {
+            if (failure == null) {
+                renewed(nanos);
+            } else {
+                nextSignNanos = nanos;
+            }
+        });
+    }
+
+    // ---- the end
+
+    void end() {
+        supervisor.end();
+    }
+
+    /** Lets waiting calls ask again, which fails because the replica has ended. */
+    private void wakeAll() {
+        machine.unlisten(this);
+        waiters.values().forEach(waiter -> waiter.tokens.add(ASK_AGAIN));
+    }
+
+    /** Returns whether this process looks after locks, which it does while any process has one. */
+    boolean isLooking() {
+        return supervisor.isLooking();
+    }
+}

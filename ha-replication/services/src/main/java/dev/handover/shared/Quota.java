@@ -1,0 +1,154 @@
+package dev.handover.shared;
+
+import dev.handover.Configuration;
+import dev.handover.Registration;
+import dev.handover.replication.GroupStatus;
+import dev.handover.timing.Timers;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps one shared state within the {@link HeapBudget} of every process that has a copy.
+ *
+ * <p>Each instance announces in the log how many bytes of entries it can hold: its budget, less its other shared
+ * states, less the counters, locks and limits of this one. All replicas refuse entries beyond the least announcement.
+ * New counters, locks and limits are refused by the caller's instance, because earlier releases apply their commands.
+ */
+final class Quota implements HeapBudget.User, Runnable {
+    /** Counters, locks and limits each have this many bytes in any case, so that full maps do not stop them. */
+    static final long GUARANTEED_BYTES = 1 << 20;
+
+    /** The part of the budget by which an announcement may be wrong. */
+    private static final int ANNOUNCED_PART = 64;
+    /** The part of the budget by which a state may change before the others are notified. */
+    private static final int NOTIFIED_PART = 256;
+
+    private static final long AGAIN_MILLIS = 1000;
+
+    private final Calls calls;
+    private final SharedMachine machine;
+    private final HeapBudget budget;
+    private final String node;
+    private final Registration statuses;
+    private volatile long notifiedEntries;
+    private volatile long notifiedOthers;
+
+    // Guarded by this.
+    private boolean sending;
+    private boolean ended;
+    private boolean wasInSync;
+    private boolean returned;
+    /** The last announcement that was applied, which this copy may still lack. */
+    private @Nullable Long applied;
+
+    Quota(Calls calls, SharedMachine machine, HeapBudget budget) {
+        this.calls = calls;
+        this.machine = machine;
+        this.budget = budget;
+        node = calls.log().status().self().node().value();
+        budget.add(this);
+        machine.listen(this);
+        run();
+        statuses = calls.log().onStatus(this::statusChanged);
+        calls.session().thenRun(this::budgetChanged); // in case the first announcement has failed
+    }
+
+    void end() {
+        machine.unlisten(this);
+        budget.remove(this);
+        synchronized (this) {
+            ended = true;
+        }
+        statuses.close();
+    }
+
+    /** Returns how many bytes this process can hold of this state. */
+    long capacity() {
+        return budget.capacity(this);
+    }
+
+    /** After each command, on the node's own thread. */
+    @Override
+    public void run() {
+        Content now = machine.content();
+        long others = now.otherBytes();
+        if (Math.abs(now.bytes() - notifiedEntries) + Math.abs(others - notifiedOthers)
+                > budget.bytes() / NOTIFIED_PART) {
+            notifiedEntries = now.bytes();
+            notifiedOthers = others;
+            budget.use(this, now.bytes() + others);
+        }
+    }
+
+    // ---- announcements
+
+    Request.Room announcement() {
+        return new Request.Room(node, capacity() - notifiedOthers);
+    }
+
+    /** An instance that returns announces itself again, which also shows it the present time of the log. */
+    private void statusChanged(GroupStatus status) {
+        Configuration configuration = status.configuration();
+        boolean inSync = configuration != null && configuration.isInSync(status.self());
+        synchronized (this) {
+            returned |= inSync && !wasInSync && calls.session().isDone();
+            wasInSync = inSync;
+        }
+        budgetChanged();
+    }
+
+    @Override
+    public synchronized void budgetChanged() {
+        if (sending || ended || !calls.session().isDone() || calls.followsOtherSite()) {
+            return;
+        }
+        Request.Room wanted = announcement();
+        Long announced = applied != null ? applied : machine.content().room().get(node);
+        if (returned || announced == null || Math.abs(wanted.bytes() - announced) > budget.bytes() / ANNOUNCED_PART) {
+            returned = false;
+            sending = true;
+            calls.send(wanted).whenComplete((answer, failure) -> sent(wanted, failure));
+        }
+    }
+
+    private void sent(Request.Room room, @Nullable Throwable failure) {
+        if (failure != null && Calls.isOver(failure)) {
+            budget.remove(this);
+            return;
+        }
+        Timers.SHARED.after(failure == null ? 0 : AGAIN_MILLIS, TimeUnit.MILLISECONDS, () -> {
+            synchronized (this) {
+                sending = false;
+                applied = failure == null ? room.bytes() : null;
+            }
+            budgetChanged();
+        });
+    }
+
+    // ---- counters, locks and limits
+
+    /** Throws an {@link dev.handover.OverloadedException} if the counter is 0, and there is no room for another one. */
+    void checkCounter(String name, long change) {
+        Content now = machine.content();
+        if (change != 0 && isFull(now, now.counterBytes()) && now.counters().get(name) == null) {
+            throw calls.full(now.bytes() + now.otherBytes());
+        }
+    }
+
+    /** Throws an {@link dev.handover.OverloadedException} if the lock is free, and there is no room for another one. */
+    void checkLock(String name) {
+        Content now = machine.content();
+        if (isFull(now, now.lockBytes()) && now.locks().get(name) == null) {
+            throw calls.full(now.bytes() + now.otherBytes());
+        }
+    }
+
+    boolean hasRoomForLimit() {
+        Content now = machine.content();
+        return !isFull(now, now.limitBytes());
+    }
+
+    private boolean isFull(Content now, long bytesOfKind) {
+        return bytesOfKind >= GUARANTEED_BYTES && now.bytes() >= Math.min(now.limit(), capacity() - now.otherBytes());
+    }
+}

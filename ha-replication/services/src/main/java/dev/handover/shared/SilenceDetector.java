@@ -1,0 +1,60 @@
+package dev.handover.shared;
+
+import dev.handover.shared.Content.Process;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides on the leader which owners of locks are silent. Only time during which a sign of life could have been written
+ * counts. So the leader writes probes while a sign is overdue, and begins to count again if one fails, if it was paused
+ * itself, or if the epoch changes. Not thread-safe.
+ */
+final class SilenceDetector {
+    static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long OVERDUE_NANOS = TimeUnit.MILLISECONDS.toNanos(3500);
+    /** A longer time between two looks, or for a probe, may have hidden a sign of life. */
+    private static final long GAP_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** The last sign of life of a process, and when the leader has seen it first. */
+    private record Sign(long index, long nanos) {}
+
+    private final Map<String, Sign> signs = new HashMap<>();
+    private long epoch;
+    private long lookedNanos;
+
+    /** Notes the signs of life that the leader has now. Returns whether a probe is needed. */
+    boolean look(Trie<Process> processes, long presentEpoch, long nanos) {
+        if (presentEpoch != epoch || nanos - lookedNanos > GAP_NANOS) {
+            signs.clear();
+        }
+        epoch = presentEpoch;
+        lookedNanos = nanos;
+        signs.keySet().removeIf(id -> processes.get(id) == null);
+        processes.forEach((id, owner) -> {
+            Sign before = signs.get(id);
+            if (before == null || before.index != owner.seen()) {
+                signs.put(id, new Sign(owner.seen(), nanos));
+            }
+        });
+        return signs.values().stream().anyMatch(sign -> nanos - sign.nanos >= OVERDUE_NANOS);
+    }
+
+    /** Notes the end of a probe. */
+    void probed(boolean written, long sentNanos, long nanos) {
+        if (!written || nanos - sentNanos > GAP_NANOS) {
+            signs.clear();
+        }
+    }
+
+    /** Returns whether a process was silent for too long when a probe was sent that has just been written. */
+    boolean isSilent(String id, Process owner, long sentNanos) {
+        Sign sign = signs.get(id);
+        return sign != null && sign.index == owner.seen() && sentNanos - sign.nanos >= SILENCE_NANOS;
+    }
+
+    /** Forgets everything, because this replica does not lead. */
+    void clear() {
+        signs.clear();
+    }
+}

@@ -1,0 +1,228 @@
+package dev.handover.shared;
+
+import dev.handover.OverloadedException;
+import dev.handover.shared.Content.Entry;
+import dev.handover.shared.Request.Condition;
+import dev.handover.shared.Request.Key;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes entries depending on their present values: runs a function, and sends its result with the version that the
+ * function has seen. A call ends within the command time-out, plus one run of its function.
+ *
+ * <p>Calls for the same key take turns. Those of one instance wait for each other here. Between instances, the one
+ * nearest to the leader would win every conflict, so a call that has lost twice gets a shared lock, for which the
+ * others then queue as well. That lock only orders the calls; the version decides.
+ */
+final class Updates {
+    /** The beginning of the names of those locks. */
+    static final String TURN_PREFIX = "handover.compute/";
+
+    private static final int CONFLICTS_BEFORE_TURN = 2;
+    /** A command is not sent in the last part of the time-out, because its outcome would probably stay unknown. */
+    private static final int RESERVED_PART = 5;
+
+    /**
+     * What a call makes of an entry.
+     *
+     * @param value the new value; null removes the entry
+     * @param result what the call returns
+     */
+    record Update<R>(byte @Nullable [] value, @Nullable R result) {}
+
+    interface Updater<R> {
+        Update<R> apply(@Nullable Entry present);
+    }
+
+    /** The calls of this instance for one key. */
+    private record Queue(ReentrantLock lock, int calls) {}
+
+    private final Calls calls;
+    private final SharedMachine machine;
+    private final LockManager locks;
+    private final Map<Key, Queue> queues = new ConcurrentHashMap<>();
+    /** The token of a turn that has not ended in time, and for which no further call waits. */
+    private volatile long stuckToken;
+
+    Updates(Calls calls, SharedMachine machine, LockManager locks) {
+        this.calls = calls;
+        this.machine = machine;
+        this.locks = locks;
+    }
+
+    /** Returns the entry in this instance's copy; null if there is none, or its time to live has ended. */
+    @Nullable
+    Entry local(String map, String key) {
+        Entry entry = machine.content().map(map).get(key);
+        boolean lives = entry == null
+                || entry.dueMillis() == Trie.Timed.NEVER
+                || entry.dueMillis() > calls.log().timeMillis();
+        return lives ? entry : null;
+    }
+
+    <R> @Nullable R update(String map, String key, Updater<R> function) {
+        calls.opened();
+        Call<R> call = new Call<>(new Key(map, key), function);
+        ReentrantLock lock = queues.merge(
+                        call.key,
+                        new Queue(new ReentrantLock(true), 1),
+                        (present, fresh) -> new Queue(present.lock, present.calls + 1))
+                .lock;
+        try {
+            if (!lock.tryLock(call.nanosToWait(), TimeUnit.NANOSECONDS)) {
+                throw call.late("earlier calls of this instance for the key have not ended");
+            }
+            try {
+                return call.run();
+            } finally {
+                call.endTurn();
+                lock.unlock();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw call.refusal("this thread was interrupted while it waited for its turn");
+        } finally {
+            queues.computeIfPresent(
+                    call.key, (same, queue) -> queue.calls == 1 ? null : new Queue(queue.lock, queue.calls - 1));
+        }
+    }
+
+    /** Returns the number of keys for which calls are in progress. */
+    int keysInUse() {
+        return queues.size();
+    }
+
+    private static long version(@Nullable Entry entry) {
+        return entry == null ? 0 : entry.version();
+    }
+
+    private final class Call<R> {
+        final Key key;
+        private final Updater<R> function;
+        private final long timeoutNanos = calls.timeout().toNanos();
+        private long deadlineNanos = System.nanoTime() + timeoutNanos;
+        private int runs;
+        private boolean askedForTurn;
+        private @Nullable SharedLock turn;
+
+        Call(Key key, Updater<R> function) {
+            this.key = key;
+            this.function = function;
+        }
+
+        private long nanosLeft() {
+            return deadlineNanos - System.nanoTime();
+        }
+
+        long nanosToWait() {
+            return nanosLeft() - timeoutNanos / RESERVED_PART;
+        }
+
+        /**
+         * Begins with the local copy of the entry, which may be old. So every outcome of the function is confirmed,
+         * also an exception and a value that stays the same.
+         */
+        @Nullable
+        R run() throws InterruptedException {
+            Entry present = local(key.map(), key.key());
+            while (true) {
+                if (awaitTurn()) {
+                    present = local(key.map(), key.key());
+                }
+                long version = version(present);
+                Update<R> update;
+                try {
+                    update = apply(present);
+                } catch (RuntimeException e) {
+                    present = newest();
+                    if (version(present) == version) {
+                        throw e;
+                    }
+                    continue;
+                }
+                if (Arrays.equals(update.value, present == null ? null : present.value())) {
+                    present = newest();
+                    if (version(present) == version) {
+                        return update.result;
+                    }
+                    continue;
+                }
+                checkTime();
+                Condition condition = present == null ? Condition.ABSENT : Condition.VERSION;
+                byte[] answer = calls.submit(
+                        new Request.Set(key.map(), key.key(), condition, version, 0, update.value), nanosLeft());
+                if (answer[0] == Answers.STORED) {
+                    return update.result;
+                }
+                present = Answers.present(answer);
+            }
+        }
+
+        private Update<R> apply(@Nullable Entry present) {
+            long begun = System.nanoTime();
+            try {
+                return function.apply(present);
+            } finally {
+                if (runs++ == 0) {
+                    deadlineNanos += System.nanoTime() - begun;
+                }
+            }
+        }
+
+        private @Nullable Entry newest() {
+            return calls.read(() -> local(key.map(), key.key()), nanosLeft());
+        }
+
+        private void checkTime() {
+            if (runs > 1 && nanosToWait() <= 0) {
+                throw late("other calls have changed the value during each of " + (runs - 1) + " attempts");
+            }
+        }
+
+        /** Returns whether this call has waited for other instances. */
+        private boolean awaitTurn() throws InterruptedException {
+            checkTime();
+            if (askedForTurn
+                    || runs < CONFLICTS_BEFORE_TURN && machine.content().locks().size() == 0) {
+                return false;
+            }
+            String name = TURN_PREFIX
+                    + Integer.toHexString(31 * key.map().hashCode() + key.key().hashCode());
+            Content.LockState before = machine.content().locks().get(name);
+            boolean wanted = runs >= CONFLICTS_BEFORE_TURN || before != null && locks.isWantedElsewhere(before);
+            if (!wanted || before != null && before.token() == stuckToken) {
+                return false;
+            }
+            askedForTurn = true;
+            turn = locks.tryLock(name, Math.max(0, nanosToWait() / 2), nanosToWait());
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            Content.LockState after = machine.content().locks().get(name);
+            if (turn == null && before != null && after != null && after.token() == before.token()) {
+                stuckToken = after.token();
+            }
+            return true;
+        }
+
+        void endTurn() {
+            if (turn != null) {
+                turn.close();
+            }
+        }
+
+        OverloadedException late(String why) {
+            return refusal(why + " within the command time-out of " + calls.timeout() + " (" + calls.log()
+                    + "). Try again, spread the calls over more keys, or use a counter");
+        }
+
+        OverloadedException refusal(String why) {
+            return new OverloadedException("map '" + key.map() + "': '" + key.key() + "' was not changed: " + why);
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package dev.handover.shared;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.handover.Await;
+import dev.handover.OverloadedException;
+import dev.handover.replication.StateMachine;
+import dev.handover.testkit.InMemoryCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.IntConsumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Everything that shared states keep counts against one budget of each process. */
+@Timeout(120)
+class QuotaTest {
+    private static final long MIB = 1 << 20;
+    private static final String LONG = "x".repeat(50_000);
+
+    private final HeapBudget small = new HeapBudget(4 * MIB);
+    private final List<InMemoryCluster<StateMachine>> clusters = new ArrayList<>();
+
+    /** Starts a group with one node for each budget, and returns the state on the first one. */
+    private SharedState start(HeapBudget... budgets) {
+        Iterator<HeapBudget> next = List.of(budgets).iterator();
+        InMemoryCluster<StateMachine> cluster =
+                InMemoryCluster.start(budgets.length, () -> SharedState.stateMachine(next.next()));
+        clusters.add(cluster);
+        SharedState state = SharedState.of(cluster.log("node-1"), cluster.stateMachine("node-1"));
+        awaitRoom(state, 0, 4 * MIB);
+        return state;
+    }
+
+    @AfterEach
+    void stop() {
+        clusters.forEach(InMemoryCluster::close);
+    }
+
+    /** Waits until the instances have announced that the entries of maps have so many bytes. */
+    private void awaitRoom(SharedState state, long least, long most) {
+        SharedMachine machine = (SharedMachine) clusters.stream()
+                .filter(cluster -> cluster.log("node-1") == state.log())
+                .findFirst()
+                .orElseThrow()
+                .stateMachine("node-1");
+        Await.value("the room", () -> machine.content().limit(), room -> room >= least && room <= most);
+    }
+
+    private static void assertFills(IntConsumer add) {
+        assertThatThrownBy(() -> {
+                    for (int i = 0; i < 1000; i++) {
+                        add.accept(i);
+                    }
+                })
+                .isInstanceOf(OverloadedException.class)
+                .hasMessageContaining("Remove entries or counters");
+    }
+
+    @Test
+    void shouldRefuseNewCountersUntilSomeAreRemoved() {
+        SharedState state = start(small);
+        assertFills(i -> state.counter(i + LONG).add(1));
+        assertThat(state.status().bytes()).isBetween(3 * MIB, 5 * MIB);
+        assertThat(state.counter(0 + LONG).add(1)).as("one that exists").isEqualTo(2);
+        awaitRoom(state, -MIB, MIB / 8);
+        assertFills(i -> state.map("m").put("k" + i, LONG));
+
+        int counters = state.status().totalCounters();
+        for (int i = 1; i < counters; i++) {
+            assertThat(state.counter(i + LONG).remove()).isOne();
+        }
+        assertThat(state.status().totalCounters()).isOne();
+        awaitRoom(state, 3 * MIB, 4 * MIB);
+        assertThat(state.counter("new").add(1)).isOne();
+    }
+
+    @Test
+    void shouldCountLocksAndTheNamesOfMaps() {
+        SharedState state = start(small);
+        for (int i = 0; i < 20; i++) {
+            state.map(i + LONG).put("k", "v");
+        }
+        awaitRoom(state, MIB, 5 * MIB / 2);
+        assertFills(i -> state.tryLock(i + LONG, Duration.ZERO));
+        assertThat(state.status().totalLocks()).isBetween(15, 25);
+    }
+
+    @Test
+    void shouldKeepLocksCountersAndLimitsWorkingBesideFullMaps() {
+        SharedState state = start(small);
+        assertFills(i -> state.map("m").put("k" + i, LONG));
+        assertThat(state.tryLock(LONG, Duration.ZERO)).isNotNull();
+        assertThat(state.counter(LONG).add(1)).isOne();
+        assertThat(state.limit("l", 1, Duration.ofHours(1)).tryAcquire()).isTrue();
+    }
+
+    /** The small process does not lead, and its application does not use these states. */
+    @Test
+    void shouldDivideTheBudgetOfEveryProcessWithACopyBetweenItsStates() {
+        HeapBudget large = new HeapBudget(100 * MIB);
+        SharedState first = start(large, small);
+        SharedState second = start(large, small);
+        for (int i = 0; i < 60; i++) {
+            first.map("m").put("k" + i, LONG);
+        }
+        awaitRoom(second, MIB, 5 * MIB / 4);
+        assertFills(i -> second.map("m").put("k" + i, LONG));
+        assertThat(first.status().bytes() + second.status().bytes()).isBetween(3 * MIB, 4 * MIB + MIB / 8);
+
+        clusters.remove(0).close();
+        awaitRoom(second, 4 * MIB - MIB / 8, 4 * MIB);
+    }
+}

@@ -1,0 +1,89 @@
+package dev.handover.shared;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class SteadyClockTest {
+    private static final long MILLI = 1_000_000;
+    private static final long HOUR = 3_600_000;
+    private static final long BEGIN = 1_800_000_000_000L;
+
+    private final SteadyClock clock = new SteadyClock();
+
+    /** Lets a command arrive that was stamped and applied at these times after the beginning. */
+    private void apply(long stamped, long applied, boolean hasDeadlines) {
+        clock.observe(BEGIN + stamped, applied * MILLI, hasDeadlines);
+    }
+
+    private long read(long wall, long elapsed) {
+        return clock.read(BEGIN + wall, elapsed * MILLI) - BEGIN;
+    }
+
+    private void calibrate() {
+        clock.expectPresent();
+        apply(0, 0, true);
+    }
+
+    @Test
+    void shouldUseTheWallClockForTheTimeBeforeItsStart() {
+        apply(-HOUR, 0, true);
+        assertThat(read(5, 5)).isEqualTo(5);
+        assertThat(read(-2 * HOUR, 5)).as("never before a command").isEqualTo(5 - HOUR);
+        assertThat(read(6, 6)).isEqualTo(6);
+        clock.lead(7 * MILLI);
+        assertThat(read(HOUR, 8)).as("and not afterwards").isEqualTo(8);
+    }
+
+    @Test
+    void shouldContinueTheTimeOfTheLastLeaderWhateverItsWallClockSays() {
+        calibrate();
+        assertThat(read(HOUR, 100)).isEqualTo(100);
+        clock.lead(100 * MILLI);
+        assertThat(read(HOUR, 200)).isEqualTo(200);
+        assertThat(read(-HOUR, 300)).isEqualTo(300);
+    }
+
+    @Test
+    void shouldNotGoBackForACommandThatWasDelayed() {
+        calibrate();
+        apply(1000, 9000, true);
+        assertThat(read(0, 9000)).isEqualTo(9000);
+    }
+
+    @Test
+    void shouldFollowALeaderThatSlowsTheTimeWhileNothingHasADeadline() {
+        calibrate();
+        apply(5000, 10_000, false);
+        assertThat(read(HOUR, 10_000)).isEqualTo(5000);
+    }
+
+    @Test
+    void shouldFollowALeaderWhoseMonotonicClockIsSlower() {
+        calibrate();
+        for (long time = 1000; time <= 24 * HOUR; time += 1000) {
+            apply(time - time / 10_000, time, true);
+        }
+        assertThat(read(0, 24 * HOUR) - 24 * HOUR).isBetween(-8650L, -8630L);
+    }
+
+    @Test
+    void shouldLoseNoTimeByTheDelayOfItsOwnCommands() {
+        calibrate();
+        clock.lead(0);
+        for (long time = 60_000; time <= HOUR; time += 60_000) {
+            apply(read(time, time), time + 5, time % 120_000 == 0);
+        }
+        assertThat(read(HOUR + 5, HOUR + 5)).isEqualTo(HOUR + 5);
+    }
+
+    @Test
+    void shouldApproachItsWallClockByATenThousandth() {
+        calibrate();
+        clock.lead(0);
+        for (long time = 1000; time < HOUR; time += 1000) {
+            read(time + HOUR, time);
+        }
+        assertThat(read(2 * HOUR, HOUR) - HOUR).isEqualTo(HOUR / 10_000);
+    }
+}
