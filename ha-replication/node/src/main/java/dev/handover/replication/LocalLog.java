@@ -329,7 +329,8 @@ final class LocalLog implements ReplicatedLog {
 
     @Override
     public GroupLeadership leadership() {
-        return new GroupLeadership(this, node.options().failureTimeout().dividedBy(2));
+        Duration belief = node.options().failureTimeout().dividedBy(2);
+        return new GroupLeadership(this, belief, replica.shutdown().leaderWork());
     }
 
     @Override
