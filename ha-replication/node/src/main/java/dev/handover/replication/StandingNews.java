@@ -34,9 +34,9 @@ final class StandingNews {
 
     /** Calls the listener on the event thread, now and after every change. */
     Registration subscribe(Consumer<GroupStatus> listener) {
-        replica.node().events().execute(() -> listener.accept(replica.status()));
         Consumer<GroupStatus> own = listener::accept; // a new object for each registration
-        listeners.add(own);
+        listeners.add(own); // first, or a change right after the first call would be missed
+        replica.node().events().execute(() -> listener.accept(replica.status()));
         return () -> listeners.remove(own);
     }
 
