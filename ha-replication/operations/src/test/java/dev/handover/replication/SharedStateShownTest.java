@@ -87,7 +87,7 @@ class SharedStateShownTest {
                 .isEqualTo((double) here.status().room());
         assertThat(metrics.scrape())
                 .contains(
-                        "handover_shared_size_bytes{group=\"shared\",node=\"a\"} 222.0",
+                        "handover_shared_size_bytes{group=\"shared\",node=\"a\"} 1178.0", // with counters and locks
                         "handover_shared_maps{group=\"shared\",node=\"a\"} 1.0",
                         "handover_shared_locks{group=\"shared\",node=\"a\"} 2.0",
                         "handover_shared_limits{group=\"shared\",node=\"a\"} 0.0",
