@@ -43,8 +43,8 @@ final class VoterMembers implements Membership {
     private boolean hasList;
 
     private @Nullable Announced own;
-    private long number =
-            System.currentTimeMillis() << 16; // above those of the process before, also with a worse clock
+    /** Usually above those of the process before. {@link #overtake} corrects it if that one's clock was ahead. */
+    private long number = System.currentTimeMillis() << 16;
 
     /** {@code thread} runs tasks one at a time; everything here happens in such tasks. */
     VoterMembers(
@@ -116,8 +116,25 @@ final class VoterMembers implements Membership {
     }
 
     void received(NodeId from, RegisterMessage.Members message) {
+        said.keySet().retainAll(connected); // the last list was kept while no voter was connected
         said.put(from, message.members());
+        message.members().stream().filter(one -> one.node().equals(self)).forEach(this::overtake);
         look();
+    }
+
+    /**
+     * Continues above the number of an earlier process with this id. Two running processes do not outbid each other,
+     * because a voter is connected with only one of them.
+     */
+    private void overtake(Announced known) {
+        if (known.number() > number) {
+            number = known.number();
+            Announced present = own;
+            if (present != null) {
+                own = new Announced(self, ++number, present.member());
+                tell(own);
+            }
+        }
     }
 
     private void look() {
