@@ -33,6 +33,8 @@ final class Operation<T> {
     Phase phase = Phase.WAITING;
     long dueNanos;
     int attempts;
+    /** Whether a voter has refused the present attempt or an earlier one for a higher ballot. */
+    boolean outbid;
     /** Number of the requests of this attempt; answers to earlier ones are ignored. */
     long request;
 

@@ -250,7 +250,7 @@ public final class Proposer {
         changes.values().forEach(all::addAll);
         for (Operation<?> operation : all) {
             if (now - operation.deadline >= 0) {
-                end(operation, unknown(operation, noAnswer(operation.name)), now);
+                end(operation, unknown(operation, whyLate(operation)), now);
             } else if (now - operation.dueNanos >= 0 && active.get(operation.request) == operation) {
                 repeat(operation, now);
             }
@@ -340,6 +340,7 @@ public final class Proposer {
             if (operation.agreed.contains(from)) {
                 return; // the answer to a request that was sent again
             }
+            operation.outbid = true;
             operation.refused.add(from);
             if (isHopeless(operation)) {
                 pause(operation, now);
@@ -436,6 +437,23 @@ public final class Proposer {
         long longest = Math.min(PAUSE_NANOS << Math.min(operation.attempts - 1, 10), LONGEST_PAUSE_NANOS);
         operation.phase = Phase.WAITING;
         operation.dueNanos = now + dice.applyAsLong(longest);
+    }
+
+    private String whyLate(Operation<?> operation) {
+        VoterList present = list;
+        boolean reachable = present != null
+                && present.seats().stream()
+                                .filter(seat -> connected.contains(seat.node()))
+                                .count()
+                        >= present.majority();
+        if (!reachable) {
+            return noAnswer(operation.name);
+        }
+        return (operation.outbid
+                        ? "other nodes have used " + operation.name
+                                + " at the same time, and this request did not get its turn"
+                        : noAnswer(operation.name))
+                + ". Most voters are connected: look at their logs, disks and CPU load, and at the CPU load of this node";
     }
 
     private String noAnswer(String what) {

@@ -130,6 +130,17 @@ class ProposerTest {
     }
 
     @Test
+    void shouldNotCallVotersSilentThatHaveAnsweredWithAHigherBallot() {
+        Proposer proposer = proposer(1);
+        proposer.change("r/one", RegisterChange.confirm(), 0);
+        proposer.received(A, new No(question(proposer.turn()).id(), 70), 0);
+        proposer.tick(2000 * MILLI);
+        assertThat(((Unknown<?>) proposer.turn().ended().get(0)).cause())
+                .contains("other nodes have used r/one at the same time")
+                .doesNotContain("fewer than");
+    }
+
+    @Test
     void shouldSayWhyAValueCannotBeChanged() {
         Proposer proposer = proposer(1);
         proposer.change(
