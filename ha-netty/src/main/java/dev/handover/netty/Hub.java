@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -170,7 +171,35 @@ final class Hub {
 
     /** Greets a node at a resolved address, without establishing a connection. */
     void probe(InetSocketAddress at, NodeId addressee, Consumer<Probe.Answer> onLoop) {
-        Probe.ask(this, dialer, at, addressee).thenAccept(answer -> passOn(answer, onLoop));
+        Probe.ask(this, dialer, at, greeting(), addressee).thenAccept(answer -> passOn(answer, onLoop));
+    }
+
+    /** Completes with the greeting of the node at an address; see {@link NettyTransport#greetingAt}. */
+    void findGreeting(NodeId node, InetSocketAddress at, CompletableFuture<Optional<Hello>> found) {
+        Consumer<InetSocketAddress> ask = resolved -> {
+            if (closing || resolved.isUnresolved()) {
+                found.complete(Optional.empty());
+                return;
+            }
+            Hello own = greeting();
+            Probe.ask(this, dialer, resolved, new Hello(own.cluster(), self, own.incarnation(), Map.of()), node)
+                    .thenAccept(answer -> found.complete(Optional.ofNullable(answer.hello())));
+        };
+        if (at.isUnresolved() && !closing) {
+            resolve(at, ask);
+        } else {
+            ask.accept(at);
+        }
+    }
+
+    /** Refuses the established connection with a peer. */
+    void reject(NodeId id, String reason) {
+        for (Connection connection : List.copyOf(connections)) {
+            if (connection.isStanding() && connection.greetedHello().node().equals(id)) {
+                connection.refuse(reason);
+                rejected(id, "refused by this node: " + reason, connection.channel());
+            }
+        }
     }
 
     private <T> void passOn(T result, Consumer<T> onLoop) {
@@ -207,7 +236,7 @@ final class Hub {
                 }
             });
         } else {
-            Probe.ask(this, dialer, at, self)
+            Probe.ask(this, dialer, at, greeting(), self)
                     .thenAccept(answer -> found.complete(answer.refusal().startsWith(refusalOfOwnId(self))));
         }
     }

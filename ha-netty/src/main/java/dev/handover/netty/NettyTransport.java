@@ -7,6 +7,7 @@ import dev.handover.netty.port.AcceptGuard;
 import dev.handover.netty.port.NettyVersion;
 import dev.handover.netty.port.PortErrors;
 import dev.handover.replication.transport.Envelope;
+import dev.handover.replication.transport.Hello;
 import dev.handover.replication.transport.Transport;
 import dev.handover.replication.transport.TransportListener;
 import dev.handover.timing.Timers;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -205,6 +207,23 @@ public final class NettyTransport implements Transport, Expiring {
         }
         return Timers.SHARED.completeOnTimeout(
                 found, false, 2 * options.handshakeTimeout().toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public CompletableFuture<Optional<Hello>> greetingAt(NodeId node, InetSocketAddress address) {
+        Running now = started();
+        CompletableFuture<Optional<Hello>> found = new CompletableFuture<>();
+        if (!execute(now, () -> now.hub().findGreeting(node, address, found))) {
+            found.complete(Optional.empty());
+        }
+        return Timers.SHARED.completeOnTimeout(
+                found, Optional.empty(), 2 * options.handshakeTimeout().toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public void reject(NodeId peer, String reason) {
+        Running now = started();
+        execute(now, () -> now.hub().reject(peer, reason));
     }
 
     private AdaptiveRecvByteBufAllocator receiveBuffers() {

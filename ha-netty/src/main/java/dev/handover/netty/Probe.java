@@ -45,11 +45,13 @@ final class Probe extends ChannelInboundHandlerAdapter implements FrameDecoder.S
     }
 
     private final Hub hub;
+    private final Hello greeting;
     private final NodeId addressee;
     private final CompletableFuture<Answer> answer = new CompletableFuture<>();
 
-    private Probe(Hub hub, NodeId addressee) {
+    private Probe(Hub hub, Hello greeting, NodeId addressee) {
         this.hub = hub;
+        this.greeting = greeting;
         this.addressee = addressee;
     }
 
@@ -59,8 +61,9 @@ final class Probe extends ChannelInboundHandlerAdapter implements FrameDecoder.S
      * @return completes on any thread, with {@link Answer#NONE} if there is no connection or no answer within the
      *     time-out of a handshake
      */
-    static CompletableFuture<Answer> ask(Hub hub, Bootstrap dialer, InetSocketAddress at, NodeId addressee) {
-        Probe probe = new Probe(hub, addressee);
+    static CompletableFuture<Answer> ask(
+            Hub hub, Bootstrap dialer, InetSocketAddress at, Hello greeting, NodeId addressee) {
+        Probe probe = new Probe(hub, greeting, addressee);
         int connectMillis = (int)
                 Math.min(MOST_CONNECT_MILLIS, hub.options().handshakeTimeout().toMillis());
         ChannelFuture dialling = dialer.clone()
@@ -97,7 +100,7 @@ final class Probe extends ChannelInboundHandlerAdapter implements FrameDecoder.S
                         TimeUnit.NANOSECONDS);
         ByteBuf frame = context.alloc().directBuffer(512);
         frame.writeInt(0).writeByte(Wire.HELLO);
-        Greeting.encode(hub.greeting(), addressee, frame);
+        Greeting.encode(greeting, addressee, frame);
         frame.setInt(0, frame.readableBytes() - Wire.LENGTH_BYTES);
         context.writeAndFlush(frame);
     }

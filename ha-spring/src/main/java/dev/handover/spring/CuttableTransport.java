@@ -8,6 +8,7 @@ import dev.handover.replication.transport.TransportListener;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,18 @@ final class CuttableTransport implements Transport {
     @Override
     public CompletableFuture<Boolean> hasDuplicateAt(InetSocketAddress address) {
         return real.hasDuplicateAt(address);
+    }
+
+    @Override
+    public CompletableFuture<Optional<Hello>> greetingAt(NodeId node, InetSocketAddress address) {
+        return cut.test(self, node)
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : real.greetingAt(node, address);
+    }
+
+    @Override
+    public void reject(NodeId peer, String reason) {
+        real.reject(peer, reason);
     }
 
     @Override

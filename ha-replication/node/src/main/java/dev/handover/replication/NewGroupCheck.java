@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import dev.handover.NodeId;
 import dev.handover.archive.Archiver;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VersionedConfiguration;
@@ -11,15 +12,17 @@ import dev.handover.replication.recovery.GroupRemoval;
 import dev.handover.timing.Timers;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Checks the archive before a replica creates its group (R12). If the archive has a history of the group, the disks and
- * the configuration store's data were lost, and an empty group must not replace it unless an operator wants that. While
- * the archive does not answer, this is unknown, and the group waits. Any thread.
+ * Checks the other nodes and the archive before a replica creates its group (R12). If one of them has a history of the
+ * group, the configuration store's data was lost, and an empty group must not replace it unless an operator wants that.
+ * While they do not answer, this is unknown, and the group waits. Any thread.
  */
 final class NewGroupCheck {
     private static final Logger LOG = Loggers.of("dev.handover.replication");
@@ -49,21 +52,50 @@ final class NewGroupCheck {
     CompletableFuture<Optional<VersionedConfiguration>> before(Optional<VersionedConfiguration> found) {
         SiteStart site = replica.node().siteStart();
         if (site != null && found.isEmpty() && replica.store().recovered().lineage() == null) {
-            return site.founding(replica.group()).thenCompose(this::unlessArchived);
+            return site.founding(replica.group()).thenCompose(this::unlessItExists);
         } else if (site != null) {
             site.founded(replica.group());
         }
-        return unlessArchived(found);
+        return unlessItExists(found);
     }
 
-    private CompletableFuture<Optional<VersionedConfiguration>> unlessArchived(Optional<VersionedConfiguration> found) {
-        Archiver archiver = replica.node().archiver();
+    private CompletableFuture<Optional<VersionedConfiguration>> unlessItExists(Optional<VersionedConfiguration> found) {
         RecoveredReplica log = replica.store().recovered();
         boolean founds = found.isEmpty()
                 && log.lineage() == null
                 && log.lastIndex() == 0
                 && !replica.node().options().protocol().learner();
-        if (archiver == null || !founds) {
+        if (!founds) {
+            waitsFor = "";
+            return CompletableFuture.completedFuture(found);
+        }
+        return replica.node()
+                .histories()
+                .holders(replica.group())
+                .thenCompose(holders -> holders.isEmpty() ? unlessArchived(found) : unlessHeld(holders));
+    }
+
+    private CompletableFuture<Optional<VersionedConfiguration>> unlessHeld(SortedSet<NodeId> holders) {
+        return store.read(replica.group()).thenCompose(again -> {
+            if (again.isPresent()) { // one of them has created it meanwhile
+                waitsFor = "";
+                return CompletableFuture.completedFuture(again);
+            }
+            return GroupRemoval.wasCarriedOut(store, replica.group())
+                    .thenCompose(wanted -> wanted ? unlessArchived(again) : waitFor(heldBy(holders), null));
+        });
+    }
+
+    private String heldBy(SortedSet<NodeId> holders) {
+        return "the configuration store has no group " + replica.group() + ", but the nodes " + holders
+                + " have a history of it, or have joined it and do not answer. An empty group does not begin beside"
+                + " them. If the store has lost its data, stop all nodes and see docs/recovery.md. To start without"
+                + " that history, stop these nodes";
+    }
+
+    private CompletableFuture<Optional<VersionedConfiguration>> unlessArchived(Optional<VersionedConfiguration> found) {
+        Archiver archiver = replica.node().archiver();
+        if (archiver == null) {
             waitsFor = "";
             return CompletableFuture.completedFuture(found);
         }
@@ -86,18 +118,22 @@ final class NewGroupCheck {
         return CompletableFuture.completedFuture(archived);
     }
 
-    /** Fails after a pause, because the core immediately repeats its request. */
     private CompletableFuture<String> unanswered(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         String reason = cause instanceof IOException known ? IoErrors.reason(known) : cause.toString();
         String waits = "the configuration store has no group " + replica.group()
                 + ", and it does not begin before the archive has said that it has no history of it, either: " + reason;
+        return waitFor(waits, cause);
+    }
+
+    /** Fails after a pause, because the core immediately repeats its request. */
+    private <T> CompletableFuture<T> waitFor(String waits, @Nullable Throwable cause) {
         if (!waits.equals(waitsFor)) { // each problem is logged once
             waitsFor = waits;
             LOG.warn("{} {}", replica.label(), waits);
         }
-        CompletableFuture<String> unknown = new CompletableFuture<>();
+        CompletableFuture<T> unknown = new CompletableFuture<>();
         Timers.SHARED.after(
                 PAUSE_MILLIS,
                 TimeUnit.MILLISECONDS,

@@ -42,6 +42,9 @@ interface NodeContext {
     /** Returns the nodes to which there are connections. */
     List<NodeId> connected();
 
+    /** Returns what finds histories of a group on other nodes. */
+    HistorySearch histories();
+
     /** Returns the address at which this node listens. */
     InetSocketAddress address();
 

@@ -334,6 +334,11 @@ final class NodeRuntime implements SlownessWatch.Host {
     }
 
     @Override
+    public HistorySearch histories() {
+        return peers.histories();
+    }
+
+    @Override
     public boolean hasUniqueId() {
         return idCheck.isUnique();
     }

@@ -102,6 +102,7 @@ final class Peers implements TransportListener {
     private final NodeRuntime node;
     private final AdminDesk desk;
     private final VoterLink voters;
+    private final HistorySearch histories;
     private final @Nullable SitePeers site;
     private final UUID incarnation = UUID.randomUUID();
     private final Map<NodeId, Hello> connected = new ConcurrentHashMap<>();
@@ -124,7 +125,13 @@ final class Peers implements TransportListener {
         this.node = node;
         desk = new AdminDesk(node);
         site = node.sitePeers();
-        voters = new VoterLink(node.configurationStore(), node.self(), node.transport());
+        voters = new VoterLink(node.configurationStore(), node.self(), node.transport(), node::replicas);
+        histories = new HistorySearch(
+                node.self(), node.transport(), node.configurationStore(), connected.values(), this::hasEnded);
+    }
+
+    HistorySearch histories() {
+        return histories;
     }
 
     /** Returns the nodes to which there are connections. */
@@ -165,6 +172,7 @@ final class Peers implements TransportListener {
      */
     synchronized void members(List<Member> members) {
         this.members = List.copyOf(members);
+        histories.members(this.members);
         Map<NodeId, InetSocketAddress> named = new TreeMap<>();
         for (Member announced : members) {
             Member member = peerOf(announced);
@@ -368,7 +376,7 @@ final class Peers implements TransportListener {
             site.connectionChanged(peer.node(), true);
             return;
         }
-        voters.connected(peer.node());
+        voters.connected(peer);
         if (peer.node().isTool()) {
             return;
         }
@@ -403,6 +411,7 @@ final class Peers implements TransportListener {
             refusing.add(peer); // before the news, which lets others look
         }
         node.loop().post(new News(News.REFUSED, peer, ""));
+        voters.refused(peer);
     }
 
     @Override
@@ -413,6 +422,7 @@ final class Peers implements TransportListener {
         if (said.size() < MAX_REASONS && said.add(reason)) {
             LOG.warn("[{}] no connection with node {}: {}", node.self(), peer, reason);
         }
+        voters.rejected(peer);
     }
 
     @Override
@@ -430,7 +440,7 @@ final class Peers implements TransportListener {
         NodeId from = envelope.from().node();
         if (envelope.message() instanceof Message.Site message) {
             if (site != null) {
-                site.received(from, envelope.group(), message, remembered.containsKey(from));
+                site.received(from, envelope.group(), message, remembered.containsKey(from) && voters.admits(from));
             }
         } else if (site == null || !site.isOfOtherSite(from)) { // the other site must not reach replicas or voters
             receivedFromOwnSite(envelope);
@@ -439,12 +449,15 @@ final class Peers implements TransportListener {
 
     private void receivedFromOwnSite(Envelope envelope) {
         Message message = envelope.message();
-        if (message instanceof Message.AdminRequest request) {
-            desk.received(envelope, request);
-            return;
-        }
         if (message instanceof Message.Registers registers) {
             voters.received(envelope.from().node(), registers);
+            return;
+        }
+        if (!envelope.from().node().isTool() && !voters.admits(envelope.from().node())) {
+            return; // it may belong to another cluster
+        }
+        if (message instanceof Message.AdminRequest request) {
+            desk.received(envelope, request);
             return;
         }
         if (envelope.from().node().isTool()) {

@@ -12,6 +12,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.handover.Await;
 import dev.handover.GroupId;
+import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
 import dev.handover.Role;
 import dev.handover.Tier;
@@ -219,6 +220,7 @@ class StoreWatchTest {
         Running a = cluster.startInSync("a").get(0);
         a.log().submit(bytes("x")).get(20, TimeUnit.SECONDS);
         cluster.store.restore(GROUP, Optional.empty());
+        cluster.network.cut(NodeId.of("a"), NodeId.of("c")); // otherwise c finds the history on a, and waits
         Running c = cluster.start("c");
         Await.until("a has stopped", () -> a.log().status().role() == Role.FAULTED);
         assertThat(a.log().status().fault()).contains("two histories", "epoch 1");

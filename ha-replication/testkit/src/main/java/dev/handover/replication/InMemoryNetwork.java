@@ -14,9 +14,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -262,6 +264,28 @@ public final class InMemoryNetwork implements AutoCloseable {
             boolean sent = send(to, new Envelope(envelope.group(), envelope.from(), message));
             copied.run();
             return sent;
+        }
+
+        @Override
+        public CompletableFuture<Optional<Hello>> greetingAt(NodeId node, InetSocketAddress address) {
+            synchronized (InMemoryNetwork.this) {
+                Endpoint at = listening.get(address.getPort());
+                if (at == null || !at.self.equals(node) || isCut(self, node) || silent.contains(List.of(self, node))) {
+                    return CompletableFuture.completedFuture(Optional.empty());
+                }
+                return CompletableFuture.completedFuture(Optional.of(at.listener.hello()));
+            }
+        }
+
+        @Override
+        public void reject(NodeId node, String reason) {
+            synchronized (InMemoryNetwork.this) {
+                Endpoint peer = connections.get(node);
+                if (peer != null) {
+                    drop(peer, reason);
+                    peer.tell(() -> peer.listener.rejected(self, reason));
+                }
+            }
         }
 
         private void deliver(Endpoint peer, Wire wire, Envelope envelope) {

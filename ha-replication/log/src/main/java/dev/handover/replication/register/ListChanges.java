@@ -55,6 +55,7 @@ final class ListChanges {
     private @Nullable Copy copy;
     private @Nullable Here told;
     private boolean lookedAtProposal;
+    private boolean foundingPrevented;
 
     /** Registers of the list before, on their way to a voter that begins in the next one. */
     private static final class Copy {
@@ -129,11 +130,19 @@ final class ListChanges {
                 boots.boot(),
                 boots.process(),
                 settingText,
-                fresh,
+                isFresh(),
                 newest(),
                 votes,
                 promises.floor(),
                 state.digest());
+    }
+
+    void preventFounding(boolean prevented) {
+        foundingPrevented = prevented;
+    }
+
+    private boolean isFresh() {
+        return fresh && !foundingPrevented;
     }
 
     /** Returns whether this voter answers proposers. */
@@ -247,6 +256,7 @@ final class ListChanges {
 
     private static boolean sameButDigest(Here one, Here other) {
         return one.votes() == other.votes()
+                && one.fresh() == other.fresh()
                 && one.counter() == other.counter()
                 && (one.list() == null ? other.list() == null : one.list().equals(other.list()));
     }
@@ -255,7 +265,10 @@ final class ListChanges {
 
     /** V9: all voters of the setting are connected, are new on new nodes, and have the same setting. */
     private void found() {
-        if (newest() != null || !fresh || setting.isEmpty() || !setting.get(0).equals(self)) {
+        if (newest() != null
+                || !isFresh()
+                || setting.isEmpty()
+                || !setting.get(0).equals(self)) {
             return;
         }
         List<Seat> seats = seatsOfSetting();

@@ -35,6 +35,7 @@ public final class VotingNode {
     private List<Send> sends = new ArrayList<>();
     private @Nullable VoterList proposal;
     private List<String> behind = new ArrayList<>();
+    private List<String> changed = new ArrayList<>();
     /** The newest value of each register that this voter was behind. */
     private final Map<String, Ballot> missed = new HashMap<>();
 
@@ -75,8 +76,17 @@ public final class VotingNode {
     }
 
     private void save(VoterRecord record) {
+        if (record instanceof VoterRecord.Saved saved && isNews(saved)) {
+            changed.add(saved.name());
+        }
         state.apply(record);
         records.add(record);
+    }
+
+    private boolean isNews(VoterRecord.Saved saved) {
+        Register before = state.register(saved.name());
+        Register now = saved.register();
+        return before.version() != now.version() || !before.isMadeBy(now.process(), now.change());
     }
 
     private void send(NodeId to, RegisterMessage message) {
@@ -175,6 +185,11 @@ public final class VotingNode {
         lists.chosen(list);
     }
 
+    /** Sets whether a connected node has a history, so that no voters may be founded (V9). */
+    public void preventFounding(boolean prevented) {
+        lists.preventFounding(prevented);
+    }
+
     /** Time has passed: repeats what may have been lost. To be called about once a second. */
     public void tick() {
         lists.tick();
@@ -192,6 +207,16 @@ public final class VotingNode {
         proposal = null;
         behind = new ArrayList<>();
         return turn;
+    }
+
+    /**
+     * Returns the registers that got another value since the last call. A value that was only confirmed in a new ballot
+     * is left out: watchers would read it again, and with slow voters each read can be a further confirmation.
+     */
+    public List<String> takeChanged() {
+        List<String> names = changed;
+        changed = new ArrayList<>();
+        return names;
     }
 
     /** Returns what tells the others that this voter is silent from now on. */

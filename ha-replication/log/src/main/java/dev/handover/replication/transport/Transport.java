@@ -4,6 +4,7 @@ import dev.handover.NodeId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -77,6 +78,25 @@ public interface Transport extends AutoCloseable {
     default CompletableFuture<Boolean> hasDuplicateAt(InetSocketAddress address) {
         return CompletableFuture.completedFuture(false);
     }
+
+    /**
+     * Asks the process at an address for its present greeting, without establishing a connection. The question names no
+     * groups, so a process with another history of a group answers, too. May be called from any thread, and does not
+     * block.
+     *
+     * @return completes with an empty value if no process answers there as this node in time. It never fails
+     * @throws UnsupportedOperationException if this transport cannot ask (the default). A node then takes every
+     *     connected process for the one at its address
+     */
+    default CompletableFuture<Optional<Hello>> greetingAt(NodeId node, InetSocketAddress address) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot ask for the greeting of " + node);
+    }
+
+    /**
+     * Closes the present connection with a node soon, as if its greeting had been refused. Both sides connect again
+     * after a pause. May be called from any thread, and does not block. The default keeps the connection.
+     */
+    default void reject(NodeId peer, String reason) {}
 
     /** Closes the connections, then the listening port, then ends all threads. Closing twice has no effect. */
     @Override

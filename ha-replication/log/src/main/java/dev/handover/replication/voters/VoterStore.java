@@ -18,10 +18,10 @@ import dev.handover.logging.Loggers;
 import dev.handover.replication.register.GroupRecord;
 import dev.handover.replication.register.RegisterChange;
 import dev.handover.replication.register.RegisterCodec;
-import dev.handover.replication.register.RegisterMessage;
 import dev.handover.replication.register.VoterList;
 import dev.handover.replication.storage.StoredGroups;
 import dev.handover.replication.storage.VoterFile;
+import dev.handover.replication.voters.ClusterGate.Start;
 import dev.handover.timing.Timers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -67,10 +67,10 @@ public final class VoterStore implements ConfigurationStore {
     private final VoterMembers members;
     private final VoterRecords records;
     private final VoterWatch watch;
-    private final VoterClocks clocks;
+    private final Switchboard board;
+    private final ClusterGate gate;
     private final @Nullable VoterThread voter;
     private final AtomicBoolean started = new AtomicBoolean();
-    private volatile RegisterLink link = (to, message) -> {};
 
     /**
      * Opens the store for one node. It votes if it is a voter by its setting, or if it has been one: until the other
@@ -81,25 +81,32 @@ public final class VoterStore implements ConfigurationStore {
      * @throws IOException if the voter's file cannot be opened
      */
     public VoterStore(NodeId self, Voters setting, Path directory, boolean fresh) throws IOException {
-        this(self, setting, fresh, directory);
+        this(self, setting, fresh ? Start.EMPTY : Start.WITH_DATA, directory);
         start();
     }
 
-    private VoterStore(NodeId self, Voters setting, boolean fresh, @Nullable Path directory) throws IOException {
+    private VoterStore(NodeId self, Voters setting, Start start, @Nullable Path directory) throws IOException {
         this.self = self;
         this.setting = setting;
         List<NodeId> voters = setting.nodes(self);
-        client = new RegisterClient(self, this::send);
-        members = new VoterMembers(self, voters, this::send, client::run);
+        board = new Switchboard(self, setting, start);
+        gate = board.gate();
+        client = new RegisterClient(self, board::send);
+        members = new VoterMembers(self, voters, board::send, client::run);
         watch = new VoterWatch(self, voters, client::run);
-        clocks = new VoterClocks(watch::status, this::send, client::run);
+        VoterClocks clocks = new VoterClocks(watch::status, board::send, client::run);
         records = new VoterRecords(client, clocks);
         client.afterTurns(watch::look);
+        boolean fresh = start != Start.WITH_DATA;
         voter = directory != null && (voters.contains(self) || VoterFile.exists(directory))
-                ? new VoterThread(self, voters, fresh, directory, this::send, this::propose, this::confirm)
+                ? new VoterThread(self, voters, fresh, directory, board::send, this::propose, this::confirm)
                 : null;
+        board.attach(new Switchboard.Parts(client, members, watch, clocks, voter));
         client.start();
         client.run(() -> members.connected(self));
+        if (voter == null) {
+            gate.open(null);
+        }
     }
 
     /**
@@ -110,7 +117,7 @@ public final class VoterStore implements ConfigurationStore {
     public void start() throws IOException {
         if (voter != null && started.compareAndSet(false, true)) {
             try {
-                voter.open();
+                gate.open(voter.open());
             } catch (IOException | RuntimeException e) {
                 close();
                 throw e;
@@ -141,11 +148,10 @@ public final class VoterStore implements ConfigurationStore {
      */
     public static VoterStore prepare(NodeId self, Voters setting, Path dataDirectory, boolean foundsAnyway)
             throws IOException {
-        return new VoterStore(
-                self,
-                setting,
-                foundsAnyway || !StoredGroups.haveHistory(dataDirectory),
-                VoterFile.directoryIn(dataDirectory));
+        Start start = foundsAnyway
+                ? Start.NEW_STORE
+                : StoredGroups.haveHistory(dataDirectory) ? Start.WITH_DATA : Start.EMPTY;
+        return new VoterStore(self, setting, start, VoterFile.directoryIn(dataDirectory));
     }
 
     /**
@@ -160,7 +166,7 @@ public final class VoterStore implements ConfigurationStore {
                     + "' has no address; write node=host:port with the name and the address of the voter");
         }
         try {
-            return new VoterStore(self, setting, false, null);
+            return new VoterStore(self, setting, Start.EMPTY, null);
         } catch (IOException e) {
             throw new UncheckedIOException("defect: " + self + " has no file", e);
         }
@@ -173,74 +179,51 @@ public final class VoterStore implements ConfigurationStore {
 
     /** Begins to send over these connections. */
     public void link(RegisterLink connections) {
-        link = connections;
+        board.link(connections);
     }
 
     // ---- messages
 
-    private void send(NodeId to, RegisterMessage message) {
-        if (to.equals(self)) {
-            deliver(self, message);
-        } else {
-            link.send(to, RegisterCodec.encode(message));
-        }
-    }
-
     /** A connection to another node is there. */
     public void connected(NodeId peer) {
-        client.connected(peer);
-        client.run(() -> members.connected(peer));
-        if (voter != null) {
-            voter.connected(peer);
-        }
+        connected(peer, false);
+    }
+
+    /**
+     * A connection to another node is there.
+     *
+     * @param hasHistory whether its greeting names the history of a group
+     */
+    public void connected(NodeId peer, boolean hasHistory) {
+        gate.connected(peer, hasHistory);
     }
 
     /** The connection to another node is gone. */
     public void disconnected(NodeId peer) {
-        client.disconnected(peer);
-        client.run(() -> {
-            members.disconnected(peer);
-            watch.disconnected(peer);
-        });
-        if (voter != null) {
-            voter.disconnected(peer);
-        }
+        gate.disconnected(peer);
+    }
+
+    /** Notes that no process listens at the address of another node. */
+    public void refused(NodeId peer) {
+        gate.refused(peer);
+    }
+
+    /** Notes that the process at the address of a voter has another history of one of this node's groups. */
+    public void hasOtherHistory(NodeId peer) {
+        gate.hasOtherHistory(peer);
+    }
+
+    /** Returns whether a connected node belongs to this cluster. Messages of other nodes must be ignored. */
+    public boolean admits(NodeId peer) {
+        return gate.admits(peer);
     }
 
     /** A message of this store has come from another node. */
     public void received(NodeId from, byte[] message) {
-        RegisterMessage decoded;
         try {
-            decoded = RegisterCodec.decode(message);
+            gate.received(from, RegisterCodec.decode(message));
         } catch (IllegalArgumentException e) {
             LOG.warn("[{}] a message of node {} about the voters cannot be read: {}", self, from, e.getMessage());
-            return;
-        }
-        deliver(from, decoded);
-    }
-
-    private void deliver(NodeId from, RegisterMessage message) {
-        if (message instanceof RegisterMessage.Members list) {
-            client.run(() -> members.received(from, list));
-            return;
-        }
-        if (message instanceof RegisterMessage.AskTime ask) {
-            send(from, new RegisterMessage.TimeIs(ask.id(), System.currentTimeMillis()));
-            return;
-        }
-        if (message instanceof RegisterMessage.TimeIs time) {
-            client.run(() -> clocks.received(time));
-            return;
-        }
-        boolean forVoter = !(message instanceof RegisterMessage.Answer || message instanceof RegisterMessage.Changed);
-        if (voter != null && forVoter) {
-            voter.received(from, message);
-        }
-        if (message instanceof RegisterMessage.Here here) {
-            client.run(() -> watch.heard(from, here));
-        }
-        if (!forVoter || message instanceof RegisterMessage.Here) {
-            client.received(from, message);
         }
     }
 
@@ -414,6 +397,6 @@ public final class VoterStore implements ConfigurationStore {
         if (voter != null) {
             voter.close(CLOSE_MILLIS);
         }
-        link.close();
+        board.close();
     }
 }

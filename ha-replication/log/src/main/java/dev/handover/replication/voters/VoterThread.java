@@ -7,12 +7,10 @@ import dev.handover.replication.register.RegisterMessage;
 import dev.handover.replication.register.RegisterMessage.Announced;
 import dev.handover.replication.register.RegisterMessage.Changed;
 import dev.handover.replication.register.VoterList;
-import dev.handover.replication.register.VoterRecord;
 import dev.handover.replication.register.VotingNode;
 import dev.handover.replication.storage.VoterFile;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,6 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -43,6 +42,7 @@ final class VoterThread extends TurnThread {
     private VotingNode voter;
     private long tickedNanos = System.nanoTime();
     private boolean silent;
+    private boolean foundingPrevented;
 
     /** Checks the voter's file, but changes nothing. Tasks wait until {@link #open}. */
     @SuppressWarnings("NullAway.Init") // open sets the missing fields before the thread starts
@@ -66,17 +66,29 @@ final class VoterThread extends TurnThread {
         VoterFile.check(directory, self);
     }
 
-    /** Opens or creates the voter's file, and starts the thread. */
-    void open() throws IOException {
+    /** Opens or creates the voter's file, and starts the thread. Returns the list in the file; null if it has none. */
+    @Nullable
+    VoterList open() throws IOException {
         file = VoterFile.open(directory, self);
         voter = begin();
         voter.connected(self);
         connected.add(self);
+        VoterList recorded = file.state().newest();
         start();
+        return recorded;
     }
 
     private VotingNode begin() {
-        return new VotingNode(self, file.state(), setting, fresh, UUID::randomUUID);
+        VotingNode begun = new VotingNode(self, file.state(), setting, fresh, UUID::randomUUID);
+        begun.preventFounding(foundingPrevented);
+        return begun;
+    }
+
+    void preventFounding(boolean prevented) {
+        run(() -> {
+            foundingPrevented = prevented;
+            voter.preventFounding(prevented);
+        });
     }
 
     void connected(NodeId peer) {
@@ -134,6 +146,7 @@ final class VoterThread extends TurnThread {
             }
         }
         VotingNode.Turn turn = voter.turn();
+        List<String> changed = voter.takeChanged();
         if (silent) {
             return;
         }
@@ -150,20 +163,14 @@ final class VoterThread extends TurnThread {
             }
         }
         turn.sends().forEach(one -> send.accept(one.to(), one.message()));
-        tellChanges(turn.records());
+        tellChanges(changed);
         turn.behind().forEach(confirm);
         if (turn.proposal() != null) {
             propose.accept(turn.proposal());
         }
     }
 
-    private void tellChanges(List<VoterRecord> records) {
-        List<String> names = new ArrayList<>();
-        for (VoterRecord record : records) {
-            if (record instanceof VoterRecord.Saved saved) {
-                names.add(saved.name());
-            }
-        }
+    private void tellChanges(List<String> names) {
         if (!names.isEmpty()) {
             Changed changed = new Changed(names);
             connected.forEach(peer -> send.accept(peer, changed));

@@ -31,6 +31,7 @@ final class VoterWatch {
     private final List<Consumer<Reachability>> listeners = new CopyOnWriteArrayList<>();
     private volatile VoterStatus status;
     private @Nullable VoterList list;
+    private ClusterGate.Findings findings = ClusterGate.Findings.NONE;
     private String reported = "";
     private boolean differenceReported;
     private long changedNanos = System.nanoTime();
@@ -56,6 +57,10 @@ final class VoterWatch {
 
     void heard(NodeId from, Here here) {
         heard.put(from, here);
+    }
+
+    void found(ClusterGate.Findings next) {
+        findings = next;
     }
 
     void disconnected(NodeId peer) {
@@ -95,7 +100,7 @@ final class VoterWatch {
     /** Returns how this node's setting differs from the list in force, with the remedy; empty if it does not. */
     String difference() {
         List<NodeId> voters = status.voters();
-        return voters.equals(setting)
+        return voters.equals(setting) || self.isTool()
                 ? ""
                 : "the setting of this node names the voters " + setting + ", but the voters are " + voters
                         + ". The list changes when all new voters and most present ones have the same new setting."
@@ -114,28 +119,26 @@ final class VoterWatch {
                 : known.seats().stream().map(VoterList.Seat::node).toList();
         TreeMap<NodeId, String> missing = new TreeMap<>();
         for (NodeId voter : voters) {
-            Here here = heard.get(voter);
-            if (here == null) {
-                missing.put(voter, "not connected");
-            } else if (!here.votes()) {
-                missing.put(voter, whyItDoesNotVote(here));
+            String reason = whyItIsMissing(voter);
+            if (!reason.isEmpty()) {
+                missing.put(voter, reason);
             }
         }
         return new VoterStatus(voters, missing);
     }
 
-    private String whyItDoesNotVote(Here here) {
-        String wanted = String.join(",", setting.stream().map(NodeId::value).toList());
-        if (!here.setting().equals(wanted)) {
-            return "its setting names the voters " + here.setting() + ", and that of this node " + wanted;
+    /** Returns an empty text if the voter answers. */
+    private String whyItIsMissing(NodeId voter) {
+        String objection = findings.objections().get(voter);
+        Here here = heard.get(voter);
+        if (objection != null) {
+            return objection;
+        } else if (here == null) {
+            return self.isTool() && !setting.contains(voter) ? VoterReasons.NOT_GIVEN : VoterReasons.NOT_CONNECTED;
         }
-        if (here.list() == null && !here.fresh()) {
-            return "has data of groups, but no voter's file. New voters are not founded with it, because they know"
-                    + " nothing of these groups: give it its directory _voter back. To move from ZooKeeper, or after the"
-                    + " loss of most voters, see dev.handover.netty.Witness --new-store";
-        }
-        return here.list() == null
-                ? "waits until all voters run, which is necessary only the first time"
-                : "has just started, or its file cannot be written (see its log)";
+        return here.votes()
+                ? ""
+                : VoterReasons.ofSilent(
+                        voter, here, heard, list, self.isTool() ? List.of() : setting, findings.orphans());
     }
 }

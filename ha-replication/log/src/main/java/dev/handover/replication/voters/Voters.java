@@ -4,7 +4,6 @@ import dev.handover.NodeId;
 import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -106,6 +105,12 @@ public record Voters(SortedMap<NodeId, InetSocketAddress> addresses) {
         return addresses.isEmpty() ? List.of(self) : List.copyOf(addresses.keySet());
     }
 
+    /** Returns the address of a voter as the setting has it, for messages. */
+    String addressOf(NodeId voter) {
+        InetSocketAddress address = addresses.get(voter);
+        return address == null ? SELF : text(address);
+    }
+
     /**
      * Returns the option with which {@code ha-admin} finds the voters, for messages of this node.
      *
@@ -120,12 +125,13 @@ public record Voters(SortedMap<NodeId, InetSocketAddress> addresses) {
     public String toString() {
         return addresses.isEmpty()
                 ? SELF
-                : addresses.entrySet().stream().map(Voters::text).collect(Collectors.joining(","));
+                : addresses.entrySet().stream()
+                        .map(voter -> voter.getKey() + "=" + text(voter.getValue()))
+                        .collect(Collectors.joining(","));
     }
 
-    private static String text(Map.Entry<NodeId, InetSocketAddress> voter) {
-        String host = voter.getValue().getHostString();
-        return voter.getKey() + "=" + (host.contains(":") ? "[" + host + "]" : host) + ":"
-                + voter.getValue().getPort();
+    private static String text(InetSocketAddress address) {
+        String host = address.getHostString();
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
     }
 }

@@ -7,7 +7,6 @@ import dev.handover.replication.register.Proposer.Stored;
 import dev.handover.replication.register.RegisterMessage.Answer;
 import dev.handover.replication.register.RegisterMessage.Here;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -45,6 +44,16 @@ public final class RegisterNode {
 
         /** A voter has told all nodes that these registers have changed. */
         default void changed(RegisterNode node, List<String> names) {}
+
+        /** Passes a message between the voter and the proposer of one node. */
+        default void sendToItself(RegisterNode node, RegisterMessage message) {
+            node.received(node.id(), message);
+        }
+
+        /** Returns whether the proposer of the node may learn the list of voters (V17). */
+        default boolean mayUseVoters(RegisterNode node) {
+            return true;
+        }
     }
 
     private final World world;
@@ -236,13 +245,20 @@ public final class RegisterNode {
         }
     }
 
+    /** Sets whether a connected node has a history (V9). */
+    public void preventFounding(boolean prevented) {
+        if (voter != null) {
+            act(() -> voter.preventFounding(prevented));
+        }
+    }
+
     /** A message has come. */
     public void received(NodeId from, RegisterMessage message) {
         boolean answer = message instanceof Answer;
         if (voter != null && !answer) {
             act(() -> voter.received(from, message));
         }
-        if (running && (answer || message instanceof Here)) {
+        if (running && (answer || message instanceof Here && world.mayUseVoters(this))) {
             proposer.received(from, message, world.now());
             flush();
         }
@@ -250,7 +266,7 @@ public final class RegisterNode {
 
     private void send(VotingNode.Send send) {
         if (send.to().equals(id)) {
-            later(0, () -> received(id, send.message()));
+            later(0, () -> world.sendToItself(this, send.message()));
         } else {
             world.send(this, send.to(), send.message());
         }
@@ -294,12 +310,7 @@ public final class RegisterNode {
             save(record);
         }
         leave(turn);
-        List<String> names = new ArrayList<>();
-        for (VoterRecord record : turn.records()) {
-            if (record instanceof VoterRecord.Saved saved) {
-                names.add(saved.name());
-            }
-        }
+        List<String> names = voter.takeChanged();
         if (!names.isEmpty()) {
             world.changed(this, names);
         }

@@ -6,10 +6,15 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
-/** Stores of several nodes in one JVM, whose messages are passed on at once. */
+/** Stores of several nodes in one JVM, whose messages are passed on in order by one thread. */
 final class VoterCluster implements AutoCloseable {
     private final Path directory;
     private Voters setting;
@@ -17,6 +22,10 @@ final class VoterCluster implements AutoCloseable {
     private final Map<NodeId, VoterStore> stores = new ConcurrentSkipListMap<>();
 
     private final Set<NodeId> cut = ConcurrentHashMap.newKeySet();
+
+    /** Carries messages and the events of connections, and drops them after the end. */
+    private final ExecutorService network = new ThreadPoolExecutor(
+            1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new ThreadPoolExecutor.DiscardPolicy());
 
     VoterCluster(Path directory, String setting) {
         this.directory = directory;
@@ -35,7 +44,7 @@ final class VoterCluster implements AutoCloseable {
         store.link((to, message) -> {
             VoterStore target = stores.get(to);
             if (target != null && !cut.contains(node) && !cut.contains(to)) {
-                target.received(node, message);
+                network.execute(() -> target.received(node, message));
             }
         });
         stores.put(node, store);
@@ -46,8 +55,11 @@ final class VoterCluster implements AutoCloseable {
     private void connect(NodeId node) {
         stores.forEach((id, other) -> {
             if (!id.equals(node) && !cut.contains(id)) {
-                other.connected(node);
-                stores.get(node).connected(id);
+                VoterStore store = stores.get(node);
+                await(() -> {
+                    other.connected(node);
+                    store.connected(id);
+                });
             }
         });
     }
@@ -57,10 +69,17 @@ final class VoterCluster implements AutoCloseable {
         cut.add(node);
         stores.forEach((id, other) -> {
             if (!id.equals(node)) {
-                other.disconnected(node);
-                stores.get(node).disconnected(id);
+                VoterStore store = stores.get(node);
+                await(() -> {
+                    other.disconnected(node);
+                    store.disconnected(id);
+                });
             }
         });
+    }
+
+    private void await(Runnable event) {
+        CompletableFuture.runAsync(event, network).join();
     }
 
     synchronized void mend(NodeId node) {
@@ -71,7 +90,7 @@ final class VoterCluster implements AutoCloseable {
     synchronized void stop(String name) {
         NodeId node = NodeId.of(name);
         VoterStore store = stores.remove(node);
-        stores.values().forEach(other -> other.disconnected(node));
+        await(() -> stores.values().forEach(other -> other.disconnected(node)));
         store.close();
     }
 
@@ -83,5 +102,6 @@ final class VoterCluster implements AutoCloseable {
             stores.clear();
         }
         all.values().forEach(VoterStore::close);
+        network.shutdown();
     }
 }

@@ -14,6 +14,7 @@ import dev.handover.replication.voters.Voters;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -62,6 +63,7 @@ public final class VoterClient {
         private final VoterStore store;
         private final Hello hello;
         private final Map<NodeId, String> reasons = new ConcurrentHashMap<>();
+        private final Set<NodeId> connected = ConcurrentHashMap.newKeySet();
 
         Listener(VoterStore store, Hello hello) {
             this.store = store;
@@ -73,11 +75,7 @@ public final class VoterClient {
             VoterStatus status = status();
             while (!status.canDecide()) {
                 if (System.nanoTime() - end >= 0) {
-                    Map<NodeId, String> missing = new TreeMap<>(status.missing());
-                    missing.replaceAll((node, reason) -> reasons.getOrDefault(node, reason));
-                    throw new IOException("most voters do not answer within " + timeout.toMillis() + " ms: " + missing
-                            + ". Check the names and addresses, and start the nodes. A voter whose application cannot"
-                            + " run can be started as a witness with its directory");
+                    throw new IOException(problem(status, timeout));
                 }
                 try {
                     Thread.sleep(PAUSE_MILLIS);
@@ -87,6 +85,22 @@ public final class VoterClient {
                 }
                 status = status();
             }
+        }
+
+        private String problem(VoterStatus status, Duration timeout) {
+            Set<NodeId> given = store.addresses().keySet();
+            Map<NodeId, String> missing = new TreeMap<>(status.missing());
+            missing.replaceAll((node, reason) -> reasons.getOrDefault(node, reason));
+            if (!given.containsAll(status.voters())) {
+                return "the list that was given (--voters) is outdated: it names " + given + ", and the voters are "
+                        + status.voters() + ". Use the present voters setting of the nodes. Missing: " + missing;
+            }
+            return "most voters do not answer within " + timeout.toMillis() + " ms: " + missing
+                    + (connected.containsAll(missing.keySet())
+                            ? ""
+                            : ". Compare the names and addresses in this list (--voters) with the present setting of"
+                                    + " the nodes, and start the nodes. A voter whose application cannot run can be"
+                                    + " started as a witness with its directory");
         }
 
         private VoterStatus status() {
@@ -105,11 +119,14 @@ public final class VoterClient {
 
         @Override
         public void connected(Hello peer) {
+            reasons.remove(peer.node());
+            connected.add(peer.node());
             store.connected(peer.node());
         }
 
         @Override
         public void disconnected(NodeId peer, String reason) {
+            connected.remove(peer);
             store.disconnected(peer);
         }
 
