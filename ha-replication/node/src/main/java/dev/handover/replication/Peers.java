@@ -13,6 +13,7 @@ import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.Message.Reply;
 import dev.handover.replication.protocol.Message.Status;
 import dev.handover.replication.protocol.Proposal;
+import dev.handover.replication.protocol.RebuildAdvice;
 import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Hello;
 import dev.handover.replication.transport.TransportListener;
@@ -358,7 +359,8 @@ final class Peers implements TransportListener {
                 return "group " + replica.group() + " has lineage " + ours + " on node " + node.self() + " and "
                         + theirs.lineage() + " on node " + peer.node()
                         + ": one of the data directories belongs to another history; "
-                        + "compare with the group's configuration (ha-admin config show), move the directory that does not belong to it aside, and start that node with an empty one";
+                        + "compare with the group's configuration (ha-admin config show). On the node with the other"
+                        + " lineage: " + RebuildAdvice.REPLACE_DIRECTORY;
             }
         }
         return null;
