@@ -4,6 +4,7 @@ import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.ReplicaId;
+import dev.handover.Role;
 import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.StoreRefusedException;
@@ -11,6 +12,7 @@ import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.FeatureLevels;
+import dev.handover.replication.protocol.RecoveredReplica;
 import dev.handover.replication.recovery.SkippedEntries;
 import dev.handover.timing.Timers;
 import java.time.Instant;
@@ -215,6 +217,11 @@ final class ConfigurationStoreClient {
         CompletableFuture<Optional<VersionedConfiguration>> answer;
         try {
             answer = store.read(replica.group());
+            SiteStart site = replica.node().siteStart();
+            if (site != null && replica.standing().role() == Role.RECOVERING) {
+                RecoveredReplica log = replica.store().recovered();
+                answer = answer.thenCompose(found -> site.siteReturn().beforeStart(replica.group(), log, found));
+            }
             if (!skippedKnown) { // nothing is applied before the first configuration is known
                 answer = answer.thenCompose(this::withSkippedEntries);
             }

@@ -569,7 +569,7 @@ final class NodeRuntime implements SlownessWatch.Host {
     private LogStore open(GroupId group) throws IOException {
         Path place = directory.resolve(group.value());
         LogStore store = logStores.open(place, group, self, new OpeningLog(group, self, events::publish));
-        String left = siteStart == null ? null : siteStart.whyLeft(group, store.recovered());
+        String left = siteStart == null ? null : siteStart.siteReturn().whyLeft(group, store.recovered(), place);
         if (left == null) {
             return store;
         }

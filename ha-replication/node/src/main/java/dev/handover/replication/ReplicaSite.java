@@ -4,6 +4,7 @@ import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.io.IoErrors;
 import dev.handover.replication.SiteStatus.State;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.Message;
@@ -12,11 +13,13 @@ import dev.handover.replication.site.Report;
 import dev.handover.replication.site.SiteLink;
 import dev.handover.replication.site.SiteLink.Gate;
 import dev.handover.replication.site.SiteMessage;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -35,6 +38,7 @@ final class ReplicaSite implements SitePeers.End {
     private record Held(NodeId from, Message.Forward forward) {}
 
     private final ReplicaSiteHost.Owner replica;
+    private final ReplicaProtocol core;
     private final SitePeers peers;
     private final ReplicaSiteHost host;
     private final SiteLink link;
@@ -60,6 +64,7 @@ final class ReplicaSite implements SitePeers.End {
 
     private ReplicaSite(ReplicaSiteHost.Owner replica, ReplicaProtocol core, SitePeers peers, ReplicaSiteHost host) {
         this.replica = replica;
+        this.core = core;
         this.peers = peers;
         this.host = host;
         OtherSite setting = peers.setting();
@@ -258,5 +263,19 @@ final class ReplicaSite implements SitePeers.End {
         isRunning = false;
         peers.remove(replica.group(), this);
         peers.setting().ids().forEach(host::release);
+        Configuration now = core.configuration(); // the standing gets it only after the fault
+        UUID lineage = replica.lineage();
+        if (now != null && lineage != null && hasLeft(now)) {
+            replica.node().disk().post(new Worker.RunnableTask(() -> noteLeft(lineage, now)));
+        }
+    }
+
+    /** The next process of this node may start while its configuration store does not answer. On the disk thread. */
+    private void noteLeft(UUID lineage, Configuration now) {
+        try {
+            LeftLogs.note(replica.node().directoryOf(replica.group()), lineage, now);
+        } catch (IOException e) {
+            host.note(true, "cannot note that this site has given way: " + IoErrors.reason(e));
+        }
     }
 }

@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -45,7 +46,8 @@ final class SitePeers {
     private static final long ASK_MILLIS = 100;
 
     /** A question about a group without a running replica, and the answers so far. */
-    private record Inquiry(Map<NodeId, Report> answers, CompletableFuture<Optional<Report>> result) {}
+    private record Inquiry(
+            Map<NodeId, Report> answers, Predicate<Report> suffices, CompletableFuture<Optional<Report>> result) {}
 
     private final NodeId self;
     private final OtherSite setting;
@@ -60,6 +62,8 @@ final class SitePeers {
     private final AtomicLong lastId = new AtomicLong(-(UUID.randomUUID().getLeastSignificantBits() >>> 2));
     /** Reads of the store for other nodes that are under way, so that each question has at most one. */
     private final Set<String> reading = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean isSilent;
 
     SitePeers(NodeId self, OtherSite setting, Transport transport, ConfigurationStore store) {
         this.self = self;
@@ -86,6 +90,11 @@ final class SitePeers {
         return setting.nodes().containsKey(node);
     }
 
+    /** Returns whether an inquiry got no answer, and the other site has not connected or sent anything since. */
+    boolean isSilent() {
+        return isSilent;
+    }
+
     void add(GroupId group, End end) {
         ends.put(group, end);
     }
@@ -96,6 +105,9 @@ final class SitePeers {
 
     void connectionChanged(NodeId node, boolean isConnected) {
         if (isConnected ? connected.add(node) : connected.remove(node)) {
+            if (isConnected) {
+                isSilent = false;
+            }
             LOG.info("[{}] {} node {} of the other site", self, isConnected ? "is connected with" : "has lost", node);
             ends.values().forEach(end -> end.connectionChanged(node, isConnected));
         }
@@ -113,10 +125,16 @@ final class SitePeers {
         SiteMessage message = decode(from, encoded, isMate);
         Inquiry inquiry = message == null ? null : inquiries.get(message.id());
         End end = ends.get(group);
+        if (isSilent && isOfOtherSite(from)) {
+            isSilent = false;
+        }
         if (inquiry != null && message instanceof SiteMessage.Tell tell) {
             inquiry.answers.put(from, tell.report());
-            if (tell.report().serves() || inquiry.answers.keySet().containsAll(connected)) {
-                inquiry.result.complete(best(inquiry));
+            Optional<Report> best = best(inquiry);
+            if (tell.report().serves()
+                    || inquiry.answers.keySet().containsAll(connected)
+                            && best.filter(inquiry.suffices).isPresent()) {
+                inquiry.result.complete(best);
             }
         } else if (message != null && (end == null || !end.received(from, message))) {
             if (message instanceof SiteMessage.Ask ask) {
@@ -159,8 +177,13 @@ final class SitePeers {
 
     /** Returns the report of the other site's leader, or else the newest one; empty if no node answers in time. */
     CompletableFuture<Optional<Report>> inquire(GroupId group, long patienceMillis) {
+        return inquire(group, patienceMillis, any -> true);
+    }
+
+    /** @param suffices whether the report of a node that does not serve ends the wait for a leader's */
+    CompletableFuture<Optional<Report>> inquire(GroupId group, long patienceMillis, Predicate<Report> suffices) {
         long id = lastId.decrementAndGet();
-        Inquiry inquiry = new Inquiry(new ConcurrentHashMap<>(), new CompletableFuture<>());
+        Inquiry inquiry = new Inquiry(new ConcurrentHashMap<>(), suffices, new CompletableFuture<>());
         inquiries.put(id, inquiry);
         inquiry.result.whenComplete((report, failure) -> inquiries.remove(id));
         ask(group, id, inquiry, patienceMillis);
@@ -169,6 +192,9 @@ final class SitePeers {
 
     private void ask(GroupId group, long id, Inquiry inquiry, long leftMillis) {
         if (inquiry.result.isDone() || leftMillis <= 0 || reader.isShutdown()) {
+            if (inquiry.answers.isEmpty()) {
+                isSilent = true;
+            }
             inquiry.result.complete(best(inquiry));
             return;
         }
@@ -179,8 +205,9 @@ final class SitePeers {
 
     private static Optional<Report> best(Inquiry inquiry) {
         return inquiry.answers.values().stream()
-                .max(Comparator.<Report>comparingLong(report -> report.site().epoch())
-                        .thenComparing(Report::serves));
+                .max(Comparator.comparingLong(Report::turn)
+                        .thenComparing(Report::serves)
+                        .thenComparingLong(report -> report.site().epoch()));
     }
 
     /** Ends the thread when it has closed the snapshots that it was reading. */

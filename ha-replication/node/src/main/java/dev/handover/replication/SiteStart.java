@@ -6,9 +6,7 @@ import dev.handover.NodeId;
 import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VersionedConfiguration;
-import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
-import dev.handover.replication.protocol.RecoveredReplica;
 import dev.handover.replication.site.Report;
 import dev.handover.replication.site.Turns;
 import dev.handover.timing.Timers;
@@ -19,35 +17,35 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * What a node with a second site does while a group has no running replica: it decides which site creates the group
- * (W1), and whether a log has to be given up (W8). Any thread.
+ * (W1), and gives up a copy at a person's request (W3). Any thread.
  */
 final class SiteStart {
     private static final Logger LOG = Loggers.of(SiteStart.class);
     private static final long INQUIRY_MILLIS = 1000;
-    private static final long STORE_MILLIS = 5000;
     private static final long AGAIN_MILLIS = 200;
 
     private final NodeId self;
     private final SitePeers peers;
     private final ConfigurationStore store;
     private final Map<GroupId, String> waitsFor = new ConcurrentHashMap<>();
-    /** A node with many groups waits only once for a store, or for a site, that does not answer. */
-    private volatile boolean storeIsSilent;
-
-    private volatile boolean siteIsSilent;
+    private final SiteReturn siteReturn;
 
     SiteStart(NodeId self, SitePeers peers, ConfigurationStore store) {
         this.self = self;
         this.peers = peers;
         this.store = store;
+        siteReturn = new SiteReturn(self, peers, store);
+    }
+
+    /** Returns the part that gives way to a site that has taken over meanwhile. */
+    SiteReturn siteReturn() {
+        return siteReturn;
     }
 
     /** Returns why the group does not begin yet; empty if it need not wait. */
@@ -103,65 +101,6 @@ final class SiteStart {
     }
 
     /**
-     * W8: returns why a log that was just opened has to be set aside; null if it need not, as far as is known now.
-     * Blocks for up to six seconds. A site that returns gives way here, so it never serves, and needs no second start.
-     */
-    @Nullable
-    String whyLeft(GroupId group, RecoveredReplica log) {
-        if (log.lineage() == null || storeIsSilent) {
-            return null;
-        }
-        try {
-            Configuration now = store.read(group)
-                    .thenCompose(found ->
-                            found.isEmpty() ? CompletableFuture.completedFuture(found) : giveWay(group, found.get()))
-                    .get(STORE_MILLIS + INQUIRY_MILLIS, TimeUnit.MILLISECONDS)
-                    .map(VersionedConfiguration::configuration)
-                    .orElse(null);
-            boolean isLeft = now != null
-                    && !now.lineage().equals(log.lineage())
-                    && (now.followsOtherSite() || Turns.of(now.epoch()) > Turns.of(log.highestEpoch()));
-            return now != null && isLeft ? why(now, log) : null;
-        } catch (ExecutionException | TimeoutException e) {
-            storeIsSilent = true;
-            LOG.info("[{} {}] begins before it knows which site leads: {}", group, self, IoErrors.reason(e));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        return null;
-    }
-
-    private CompletableFuture<Optional<VersionedConfiguration>> giveWay(GroupId group, VersionedConfiguration now) {
-        if (now.configuration().followsOtherSite() || siteIsSilent) {
-            return CompletableFuture.completedFuture(Optional.of(now));
-        }
-        return peers.inquire(group, INQUIRY_MILLIS).thenCompose(other -> {
-            siteIsSilent = other.isEmpty();
-            return other.isPresent() && Turns.mustGiveWay(now.configuration(), other.get())
-                    ? leave(group, now, other.get()).thenCompose(outcome -> store.read(group))
-                    : CompletableFuture.completedFuture(Optional.of(now));
-        });
-    }
-
-    private CompletableFuture<CasOutcome> leave(GroupId group, VersionedConfiguration now, Report other) {
-        Configuration next = Turns.left(now.configuration(), other, UUID.randomUUID(), UUID.randomUUID());
-        return store.compareAndSet(group, now.version(), next);
-    }
-
-    private static String why(Configuration now, RecoveredReplica log) {
-        long parting = Turns.parting(now);
-        String only = parting < 0
-                ? "Its last entries may exist only here; compare them with 'ha-admin log dump'"
-                : parting >= log.lastIndex()
-                        ? "The other site had all its entries"
-                        : "The entries " + (parting + 1) + " to " + log.lastIndex() + " exist only here, and may have"
-                                + " been acknowledged; 'ha-admin log dump . --from " + (parting + 1)
-                                + " --payload' shows them, in the directory of why.txt";
-        return "This site gave way to the other one. This log of lineage " + log.lineage() + " ends at entry "
-                + log.lastIndex() + ". " + only;
-    }
-
-    /**
      * W3: gives up this site's logs of a group, at a person's request.
      *
      * @return fails with an {@link IllegalArgumentException} if nothing was changed
@@ -181,7 +120,8 @@ final class SiteStart {
                         throw new IllegalArgumentException("this site has led after the other one, which gives way"
                                 + " by itself; switch back afterwards with 'ha-admin site switch'");
                     }
-                    return leave(group, now, other);
+                    Configuration next = Turns.left(now.configuration(), other, UUID.randomUUID(), UUID.randomUUID());
+                    return store.compareAndSet(group, now.version(), next);
                 })
                 .thenCompose(outcome -> outcome)
                 .thenAccept(outcome -> {

@@ -4,6 +4,7 @@ import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.bytes;
 
 import dev.handover.Await;
+import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Role;
 import dev.handover.replication.SiteStatus.State;
@@ -33,6 +34,11 @@ final class TwoSites implements AutoCloseable {
     final Map<String, Running> running = new ConcurrentHashMap<>();
     Consumer<HaNode.Builder> settings = builder -> {};
 
+    /** Groups that each node joins besides the usual one. */
+    List<GroupId> moreGroups = List.of();
+    /** If it is set, the first site uses it instead of voters. */
+    InMemoryConfigurationStore homeStore;
+
     private final Path directory;
 
     TwoSites(Path directory, int nodesOfEach) {
@@ -60,19 +66,24 @@ final class TwoSites implements AutoCloseable {
             running.put(
                     node.id().value(),
                     new Running(node, node.join(GROUP, journal), journal, new CopyOnWriteArrayList<>()));
+            moreGroups.forEach(group -> node.join(group, new SnapshotJournal()));
         }
     }
 
     private HaNode node(String id) {
         boolean isSecond = second.contains(id);
         HaNode.Builder builder = HaNode.builder(NodeId.of(id))
-                .voters(list(isSecond ? second : home))
                 .otherSite(list(isSecond ? home : second))
                 .secondSite(isSecond)
                 .transport(network.transportAt(port(id)))
                 .commandTimeout(Duration.ofSeconds(15))
                 .sessionTimeout(Duration.ofMinutes(2))
                 .dataDirectory(directory.resolve(id));
+        if (homeStore == null || isSecond) {
+            builder.voters(list(isSecond ? second : home));
+        } else {
+            builder.configurationStore(homeStore.connect());
+        }
         settings.accept(builder);
         return builder.start();
     }
@@ -87,7 +98,13 @@ final class TwoSites implements AutoCloseable {
 
     void awaitReady(List<String> ids) throws Exception {
         for (String id : ids) {
-            running.get(id).log().awaitInSync(Duration.ofSeconds(60)).get(70, TimeUnit.SECONDS);
+            HaNode node = running.get(id).node();
+            for (GroupId group : node.groups()) {
+                node.log(group)
+                        .orElseThrow()
+                        .awaitInSync(Duration.ofSeconds(60))
+                        .get(70, TimeUnit.SECONDS);
+            }
         }
     }
 
@@ -161,8 +178,12 @@ final class TwoSites implements AutoCloseable {
 
     /** Makes a request as {@code ha-admin site} does. */
     Map<String, Object> ask(String id, String request) throws Exception {
+        return ask(id, GROUP, request);
+    }
+
+    Map<String, Object> ask(String id, GroupId group, String request) throws Exception {
         NodeRuntime node = running.get(id).node().runtime();
-        return SiteDesk.done(GROUP, node.replica(GROUP).site(), node.siteStart(), request)
+        return SiteDesk.done(group, node.replica(group).site(), node.siteStart(), request)
                 .get(30, TimeUnit.SECONDS);
     }
 
@@ -197,5 +218,8 @@ final class TwoSites implements AutoCloseable {
     public void close() {
         crash(List.copyOf(running.keySet()));
         network.close();
+        if (homeStore != null) {
+            homeStore.close();
+        }
     }
 }
