@@ -65,7 +65,8 @@ final class PlanRecoveries {
                 + " the clients here, unless a load balancer asks for the leader.");
         out.block("sh", shell.admin("site take-over --confirm take-over"));
         out.paragraph(
-                "When the other site is back, restart its nodes. They set their logs aside in `left-N`, and follow."
+                "When the other site is back, start its nodes in any order, and restart those that have kept running."
+                        + " They set their logs aside in `left-N`, and follow."
                         + " When `site status` has the exit code 0 again, this gives the groups back without loss:");
         out.block("sh", shell.admin("site switch"));
     }
@@ -73,15 +74,15 @@ final class PlanRecoveries {
     /** The other site's copy is usually newer than anything that these steps can use. */
     private void preferOtherSite() {
         if (facts.hasOtherSite()) {
-            out.paragraph(
-                    "**While the other site runs, use its copy instead of the steps below.** Stop all nodes of this"
-                            + " site. If it led a group, follow *" + OTHER_SITE
-                            + "* in the plan of the other site. Then start"
-                            + " this site with empty data directories"
-                            + (facts.hasVoters() ? "" : " and an empty ZooKeeper")
-                            + ": it copies everything. If both sites are lost, recover the one that led last, and add `"
-                            + SiteCommands.OTHER_SITE_WAS_LOST
-                            + "` to a command that asks for it.");
+            out.paragraph("**While the other site runs, use its copy instead of the steps below**, unless `site status`"
+                    + " there shows that it is blocked or old. Stop all nodes of this"
+                    + " site. If it led a group, follow *" + OTHER_SITE
+                    + "* in the plan of the other site. Then start"
+                    + " this site with empty data directories"
+                    + (facts.hasVoters() ? "" : " and an empty ZooKeeper")
+                    + ": it copies everything. If both sites are lost, recover the one that led last, and add `"
+                    + SiteCommands.OTHER_SITE_WAS_LOST
+                    + "` to a command that asks for it.");
         }
     }
 
@@ -292,12 +293,15 @@ final class PlanRecoveries {
         }
         start("Start all nodes, without waiting for one to be ready. Those without data copy it from the others.");
         status("Repeat this until each group has a leader, `missing: []` and `problems: []`. It fails while the nodes"
-                + " start. If it still does after two minutes, the logs of the application have the reason.");
+                + " start. If it still does after two minutes, the logs of the application have the reason."
+                + (facts.hasOtherSite()
+                        ? " A problem with the other site's copy stays until that site runs and follows."
+                        : ""));
     }
 
     private void awaitInSync() {
-        status("Repeat this until it prints `missing: []`: then the node is in sync. The exit code does not tell that."
-                + (facts.hasOtherSite() ? " While this site follows, wait for the exit code 0 of `site status`." : ""));
+        status(
+                "Repeat this until it prints `missing: []`: then the node is in sync. The exit code does not tell that.");
     }
 
     private String witnesses() {

@@ -44,6 +44,9 @@ final class SiteCommands {
     private final Nodes nodes;
     private final Map<GroupId, Configuration> stored;
     private final List<Status> replicas;
+    /** Replicas whose nodes do not answer, or know no other site. */
+    private final List<Status> unknown;
+
     private final Set<GroupId> groups = new TreeSet<>();
     /** Stored groups that no running node has joined. An application may join some of its groups late. */
     private final SortedMap<GroupId, Configuration> absent = new TreeMap<>();
@@ -64,6 +67,7 @@ final class SiteCommands {
         stored = Store.configurations(store, groups);
         List<Status> all = nodes.statuses(groups);
         replicas = all.stream().filter(each -> !each.field("site").isEmpty()).toList();
+        unknown = all.stream().filter(each -> each.field("site").isEmpty()).toList();
         if (all.stream().allMatch(each -> each.problem() != null)) {
             throw new IOException(
                     all.isEmpty()
@@ -116,7 +120,10 @@ final class SiteCommands {
             String state = fields.getOrDefault("state", "");
             String age = fields.getOrDefault("ageMillis", "");
             String leader = fields.getOrDefault("otherLeader", "");
-            isWell &= !age.isEmpty() && (state.equals("leads") || state.equals("follows") && !leader.isEmpty());
+            boolean isCurrent = !age.isEmpty()
+                    && (state.equals("leads") || state.equals("follows") && !leader.isEmpty())
+                    && !"false".equals(fields.get("current")); // preview 3 lacks this field
+            isWell &= isCurrent;
             lines.add(Answer.inWords(replica.group() + " on " + node + ": "
                             + (state.equals("leads") || state.equals("follows") ? "this site " : "") + state
                             + (age.isEmpty() ? "" : ", the copy is at most " + age + " ms old") + "; "
@@ -124,6 +131,7 @@ final class SiteCommands {
                     .with("group", replica.group())
                     .with("node", node)
                     .with("state", state)
+                    .with("current", isCurrent)
                     .with("ageMillis", age.isEmpty() ? null : Long.valueOf(age))
                     .with("otherLeader", leader.isEmpty() ? null : leader)
                     .with("detail", fields.get("detail")));
@@ -131,6 +139,8 @@ final class SiteCommands {
         output.print(new Answer().with("replicas", lines));
         List<String> notJoined = notJoined(any -> true);
         notJoined.forEach(output::say);
+        unknown.forEach(each -> output.say(each.group() + " on " + each.member().node() + ": "
+                + Objects.requireNonNullElse(each.problem(), SiteProblems.NOT_SET)));
         if (stored.values().stream()
                         .map(Configuration::followsOtherSite)
                         .distinct()
@@ -138,7 +148,7 @@ final class SiteCommands {
                 > 1) {
             output.say("This site leads only some of its groups, so a load balancer finds no site that serves all.");
         }
-        return isWell && notJoined.isEmpty() ? ExitCode.DONE : ExitCode.PROBLEMS;
+        return isWell && notJoined.isEmpty() && unknown.isEmpty() ? ExitCode.DONE : ExitCode.PROBLEMS;
     }
 
     private List<String> notJoined(Predicate<Configuration> which) {

@@ -10,6 +10,9 @@ import java.util.Map;
 
 /** Finds what keeps a group from being copied between two sites, in the statuses of one site's nodes. Pure. */
 final class SiteProblems {
+    static final String NOT_SET =
+            "otherSite is not set (handover.other-site, --other-site); set it on all nodes of both sites";
+
     private static final String PROBLEM = "siteProblem";
 
     private SiteProblems() {}
@@ -41,7 +44,7 @@ final class SiteProblems {
         if (silence != null) {
             return follows ? silence : "";
         } else if (replica.field("site").isEmpty()) {
-            return "otherSite is not set (handover.other-site, --other-site); set it on all nodes of both sites";
+            return NOT_SET;
         } else if (replica.fields().containsKey(PROBLEM)) {
             return replica.field(PROBLEM);
         }

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
+import dev.handover.NodeId;
 import dev.handover.Tier;
+import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import java.nio.file.Files;
@@ -90,6 +92,34 @@ class SiteCommandsTest {
             Ran alone = Await.value("the second site is missed", () -> admin(first, "status"), ran -> ran.out()
                     .contains("the other site does not answer"));
             assertThat(alone.code()).isEqualTo(Admin.PROBLEMS);
+        }
+    }
+
+    @Test
+    @Tag(Tier.SYSTEM)
+    void shouldNameANodeThatKnowsNoOtherSite() throws Exception {
+        String[] sites = TestNodes.voters("a", "b").split(",", -1);
+        try (HaNode a = TestNodes.voter("a", sites[0], directory.resolve("a"))
+                        .otherSite(sites[1])
+                        .start();
+                HaNode b = TestNodes.voter("b", sites[1], directory.resolve("b"))
+                        .otherSite(sites[0])
+                        .secondSite(true)
+                        .start();
+                HaNode forgotten = HaNode.builder(NodeId.of("c"))
+                        .voters(sites[0])
+                        .transport(NettyTransport.listen("127.0.0.1", 0))
+                        .dataDirectory(directory.resolve("c"))
+                        .start()) {
+            b.join(GROUP, command -> new byte[0]);
+            a.join(GROUP, command -> new byte[0]).awaitInSync(LONG).get();
+            forgotten.join(GROUP, command -> new byte[0]).awaitInSync(LONG).get();
+
+            Ran status = Await.value(
+                    "a copy is made",
+                    () -> admin(sites[0], "site status"),
+                    ran -> ran.out().contains("replicas follow") && ran.err().contains("g on c: otherSite is not set"));
+            assertThat(status.code()).isEqualTo(Admin.PROBLEMS);
         }
     }
 
