@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.FreePort;
 import dev.handover.NodeId;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,7 +26,7 @@ class ProcessAddressTest {
     private static final NodeId CLOCK = NodeId.of("clock");
 
     private static final Duration SHORT = Duration.ofMillis(1);
-    private static final Duration NEVER = Duration.ofSeconds(60);
+    private static final Duration LONG = Duration.ofSeconds(60);
 
     private final InetSocketAddress clock = free();
 
@@ -30,7 +35,11 @@ class ProcessAddressTest {
     }
 
     private static Node eager(String id, boolean epoll) throws IOException {
-        return Node.start(id, epoll, 0, s -> s.redial(SHORT, SHORT).rejectedRedial(SHORT));
+        return eager(id, epoll, s -> s);
+    }
+
+    private static Node eager(String id, boolean epoll, UnaryOperator<NettyTransport.Builder> more) throws IOException {
+        return Node.start(id, epoll, 0, s -> more.apply(s.redial(SHORT, SHORT).rejectedRedial(SHORT)));
     }
 
     private static long refusals(Node node, NodeId peer) {
@@ -86,30 +95,53 @@ class ProcessAddressTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldReportTheEndOfAProcessThatHasDialledThisNode(boolean epoll) throws Exception {
-        try (Node a = Node.start("a", epoll, 0, s -> s.redial(NEVER, NEVER))) {
-            InetSocketAddress address = free();
-            a.transport.connectTo(Map.of(B, address));
-            a.await("refused", B);
-            try (Node b = Node.start("b", epoll, address.getPort(), s -> s)) {
-                b.dial(a);
+    void shouldGreetAProcessThatHasDialledUntilItAnswersAndThenReportItsEnd(boolean epoll) throws Exception {
+        UUID process = UUID.randomUUID();
+        try (Node a = eager("a", epoll, s -> s.handshakeTimeout(LONG).silenceTimeout(LONG))) {
+            try (Stranger b = new Stranger(a.address());
+                    ServerSocket port = listen()) { // closes first, as that of a killed process does
+                greet(b, process);
+                assertThat(b.read().type()).isEqualTo(Wire.HELLO);
+                b.frame(Wire.READY);
                 a.await("connected", B);
-                b.await("connected", a.id);
-                assertThat(b.calls()).extracting(Node.Call::what).containsExactly("connected");
+                a.transport.connectTo(Map.of(B, (InetSocketAddress) port.getLocalSocketAddress()));
+                for (UUID answering : List.of(UUID.randomUUID(), process)) {
+                    try (Socket probe = port.accept();
+                            Stranger listener = new Stranger(probe)) {
+                        assertThat(listener.read().type()).isEqualTo(Wire.HELLO);
+                        greet(listener, answering);
+                        assertThat(probe.getInputStream().read()).as("no READY").isEqualTo(-1);
+                    }
+                }
+                a.transport.connectTo(Map.of(B, (InetSocketAddress) port.getLocalSocketAddress(), CLOCK, clock));
+                awaitDials(a);
             }
-            a.await("refused", B, 2);
-            assertThat(a.calls())
-                    .extracting(Node.Call::what)
-                    .isEqualTo(List.of("refused", "connected", "disconnected", "refused"));
+            a.await("refused", B);
         }
+    }
+
+    private static ServerSocket listen() throws IOException {
+        ServerSocket port = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+        port.setSoTimeout((int) LONG.toMillis());
+        return port;
+    }
+
+    private static void greet(Stranger from, UUID process) throws IOException {
+        from.hello("b", "a", "test", process, Wire.MAGIC, 1, 1);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldDialTheProvenAddressAfterALossAlthoughAnotherOneIsAnnounced(boolean epoll) throws Exception {
-        try (Node a = Node.start("a", epoll, 0, s -> s.redial(NEVER, NEVER))) {
-            try (Node b = Node.start("b", epoll)) {
-                a.dial(b);
+        try (Node a = eager("a", epoll, s -> s.handshakeTimeout(LONG).silenceTimeout(LONG))) {
+            Stranger b;
+            try (ServerSocket port = listen()) {
+                a.transport.connectTo(Map.of(B, (InetSocketAddress) port.getLocalSocketAddress()));
+                b = new Stranger(port.accept());
+            }
+            try (b) {
+                assertThat(b.read().type()).isEqualTo(Wire.HELLO);
+                greet(b, UUID.randomUUID());
                 a.await("connected", B);
                 a.transport.connectTo(Map.of(B, free(), CLOCK, clock));
                 a.await("refused", CLOCK);
