@@ -16,8 +16,10 @@ import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /**
  * Checks the other nodes and the archive before a replica creates its group (R12). If one of them has a history of the
@@ -28,10 +30,13 @@ final class NewGroupCheck {
     private static final Logger LOG = Loggers.of("dev.handover.replication");
 
     private static final long PAUSE_MILLIS = 1_000;
+    private static final int QUIET_ATTEMPTS = 5;
 
     private final ReplicaContext replica;
     private final ConfigurationStore store;
+    private final AtomicInteger quietAttempts = new AtomicInteger(QUIET_ATTEMPTS);
     private volatile String waitsFor = "";
+    private volatile String logged = "";
 
     NewGroupCheck(ReplicaContext replica, ConfigurationStore store) {
         this.replica = replica;
@@ -82,8 +87,14 @@ final class NewGroupCheck {
                 return CompletableFuture.completedFuture(again);
             }
             return GroupRemoval.wasCarriedOut(store, replica.group())
-                    .thenCompose(wanted -> wanted ? unlessArchived(again) : waitFor(heldBy(holders), null));
+                    .thenCompose(wanted -> wanted ? unlessArchived(again) : waitForNodes(holders));
         });
+    }
+
+    /** Nodes that start together need a moment to connect, so the first attempts are no warning. */
+    private <T> CompletableFuture<T> waitForNodes(SortedSet<NodeId> holders) {
+        boolean early = quietAttempts.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
+        return waitFor(heldBy(holders), null, early ? Level.DEBUG : Level.WARN);
     }
 
     private String heldBy(SortedSet<NodeId> holders) {
@@ -124,14 +135,15 @@ final class NewGroupCheck {
         String reason = cause instanceof IOException known ? IoErrors.reason(known) : cause.toString();
         String waits = "the configuration store has no group " + replica.group()
                 + ", and it does not begin before the archive has said that it has no history of it, either: " + reason;
-        return waitFor(waits, cause);
+        return waitFor(waits, cause, Level.WARN);
     }
 
     /** Fails after a pause, because the core immediately repeats its request. */
-    private <T> CompletableFuture<T> waitFor(String waits, @Nullable Throwable cause) {
-        if (!waits.equals(waitsFor)) { // each problem is logged once
-            waitsFor = waits;
-            LOG.warn("{} {}", replica.label(), waits);
+    private <T> CompletableFuture<T> waitFor(String waits, @Nullable Throwable cause, Level level) {
+        waitsFor = waits;
+        if (!(level + waits).equals(logged)) { // each problem is logged once at each level
+            logged = level + waits;
+            LOG.atLevel(level).log("{} {}", replica.label(), waits);
         }
         CompletableFuture<T> unknown = new CompletableFuture<>();
         Timers.SHARED.after(

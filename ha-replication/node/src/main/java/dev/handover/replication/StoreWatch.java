@@ -51,6 +51,9 @@ final class StoreWatch {
      */
     private static final long GIVEN_UP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** Time for which the absence of the other voters is no warning at a start, because nodes start one by one. */
+    private static final long START_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private static final int COMPARED_AT_ONCE = 50;
     private static final long NOTE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int NOTES_A_SECOND = 20;
@@ -67,6 +70,8 @@ final class StoreWatch {
     // Used only by {@link #look}, which runs once at a time.
     private @Nullable CompletableFuture<Void> question;
     private String failure = "";
+    private boolean hasAnswered;
+    private boolean warned;
     private long lookedNanos = System.nanoTime();
     private long nextNanos = lookedNanos;
     private long unansweredNanos;
@@ -246,6 +251,8 @@ final class StoreWatch {
             }
             toldAway.clear();
         }
+        hasAnswered = true;
+        warned = false;
         failure = "";
         unansweredNanos = 0;
     }
@@ -255,7 +262,14 @@ final class StoreWatch {
         String reason = !now.reachable() && !now.detail().isEmpty()
                 ? now.detail()
                 : failure.isEmpty() ? "it has not answered for " + PATIENCE.toSeconds() + " s" : failure;
-        if (unreachable.isEmpty()) {
+        if (!hasAnswered
+                && unansweredNanos < START_NANOS
+                && node.configurationStore().voterStatus().isPresent()) {
+            if (unreachable.isEmpty()) {
+                LOG.info("[{}] waits for the other voters: {}", node.self(), reason);
+            }
+        } else if (!warned) {
+            warned = true;
             LOG.warn(
                     "[{}] the configuration store does not answer: {}. Groups that have a leader go on while all of their nodes in sync run; a failover, a change of members and a node that starts wait until it is back",
                     node.self(),

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Explains why a voter is missing, with the remedy. */
 final class VoterReasons {
     static final String NOT_CONNECTED = "not connected";
+    static final String FOUNDING = "waits until all voters run, which is necessary only the first time";
 
     /** For a tool, which connects only to the addresses that it was given. */
     static final String NOT_GIVEN = "is not in the list that was given (--voters), so it was not asked";
@@ -68,7 +69,7 @@ final class VoterReasons {
                     + " have the history of earlier ones: put the directories _voter back, or see " + LOST_FOR_GOOD;
         }
         return here.fresh()
-                ? "waits until all voters run, which is necessary only the first time"
+                ? FOUNDING
                 : "has data of groups, but no voter's file, or is connected with a node that has such data. New"
                         + " voters are not founded with it, because they know nothing of these groups: give it its"
                         + " directory _voter back. To move from ZooKeeper, or after the loss of most voters, see"

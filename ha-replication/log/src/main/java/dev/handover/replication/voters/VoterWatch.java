@@ -15,12 +15,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /** Watches which voters answer. Only {@link #status} and {@link #listen} may be called on any thread. */
 final class VoterWatch {
     private static final Logger LOG = Loggers.of("dev.handover.replication");
     /** A restart of a voter takes less. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** Time for which a first start waits for the next voter without a warning. */
+    private static final long FIRST_START_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final NodeId self;
     private final List<NodeId> setting;
@@ -33,6 +36,7 @@ final class VoterWatch {
     private @Nullable VoterList list;
     private ClusterGate.Findings findings = ClusterGate.Findings.NONE;
     private String reported = "";
+    private boolean reportedEarly;
     private boolean differenceReported;
     private long changedNanos = System.nanoTime();
 
@@ -80,12 +84,15 @@ final class VoterWatch {
             }
         }
         String problem = next.problem();
-        if (!problem.equals(reported) && (problem.isEmpty() || now - changedNanos >= PATIENCE_NANOS)) {
+        boolean early = isFirstStart(next) && now - changedNanos < FIRST_START_NANOS;
+        boolean isNew = !problem.equals(reported) || reportedEarly && !early;
+        if (isNew && (problem.isEmpty() || now - changedNanos >= PATIENCE_NANOS)) {
             reported = problem;
+            reportedEarly = early;
             if (problem.isEmpty()) {
                 LOG.info("[{}] all voters answer: {}", self, next.voters());
             } else {
-                LOG.warn("[{}] {}", self, problem);
+                LOG.atLevel(early ? Level.INFO : Level.WARN).log("[{}] {}", self, problem);
             }
         }
         if (!differenceReported && now - changedNanos >= PATIENCE_NANOS) {
@@ -95,6 +102,13 @@ final class VoterWatch {
                 LOG.warn("[{}] {}", self, difference);
             }
         }
+    }
+
+    private boolean isFirstStart(VoterStatus now) {
+        return list == null
+                && now.missing().containsValue(VoterReasons.FOUNDING)
+                && List.of(VoterReasons.FOUNDING, VoterReasons.NOT_CONNECTED)
+                        .containsAll(now.missing().values());
     }
 
     /** Returns how this node's setting differs from the list in force, with the remedy; empty if it does not. */
