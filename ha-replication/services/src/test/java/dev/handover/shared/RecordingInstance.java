@@ -88,9 +88,8 @@ final class RecordingInstance {
         endedAt = Math.min(endedAt, history.now());
     }
 
-    /** Ends its threads and timers, which a killed node never answers. Throws what the threads have thrown. */
+    /** Ends its threads, which a killed node never answers. Throws what the threads have thrown. */
     void join() throws Exception {
-        shared.end();
         threads.forEach(Thread::interrupt);
         for (FutureTask<?> task : tasks) {
             task.get(60, TimeUnit.SECONDS);
