@@ -158,6 +158,12 @@ public record Configuration(
                 lineage, epoch, leader, inSync, minInSync, featureLevel, nonce, reason, leaseNanos, removed, replicas);
     }
 
+    /** Returns the same configuration with another {@link #minInSync()}. */
+    public Configuration withMinInSync(int replicas) {
+        return new Configuration(
+                lineage, epoch, leader, inSync, replicas, featureLevel, nonce, reason, leaseNanos, removed, spare);
+    }
+
     /**
      * Returns how many in-sync replicas, the leader included, hold an entry on their disks when it is committed. These
      * are all of them, less the {@link #spare()} one if at least two and at least {@link #minInSync()} remain.

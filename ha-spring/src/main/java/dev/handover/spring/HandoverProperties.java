@@ -43,7 +43,8 @@ import org.springframework.util.unit.DataSize;
  * @param failureTimeout Time without a message after which a node is considered dead; 500 ms by default. It matters for
  *     hosts that vanish, because the end of a process is noticed immediately. Too small: garbage collections cause
  *     failovers; too big: a vanished host interrupts writes for that long.
- * @param minInSync Least number of in-sync replicas of a new group; with fewer, writes are refused. 1 by default.
+ * @param minInSync Least number of in-sync replicas; with fewer, writes are refused. 1 by default. The value of an
+ *     existing group is raised to it, but never lowered.
  * @param spare Number of in-sync replicas that a write does not wait for, in groups of three and more: 0 or 1. By
  *     default 1, and 0 for groups that an earlier preview has created.
  * @param enabled Whether Handover is configured.

@@ -243,9 +243,12 @@ abstract class NodeSettings {
     }
 
     /**
-     * Sets how many replicas must be in sync for a write, for a new group; default 1. With fewer, writes fail with
-     * a {@link dev.handover.RedundancyException}. With 2 in a group of two, every acknowledged write survives the
+     * Sets how many replicas must be in sync for a write; default 1. With fewer, writes fail with a
+     * {@link dev.handover.RedundancyException}. With 2 in a group of two, every acknowledged write survives the
      * loss of a disk at any time, but there are no writes while one of the two nodes is not available.
+     *
+     * <p>The value belongs to the group. A leader raises it to its own setting, and never lowers it. To raise it to the
+     * number of in-sync replicas, if there are three or more, set {@link #spare} to 0 as well.
      */
     public HaNode.Builder minInSync(int value) {
         minInSync = value;

@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Proposes a leader's changes of the configuration, one at a time (R6): removes members (R7), adds learners (R8),
- * raises the feature level (R20), and turns leases (R16) and the spare member (R28) on and off.
+ * raises the feature level (R20) and {@code minInSync} (R5), and turns leases (R16) and the spare member (R28) on and off.
  */
 final class ConfigurationChanges {
     private final ReplicaState state;
@@ -62,6 +62,7 @@ final class ConfigurationChanges {
                 raiseFeatureLevel();
                 agreeOnLeases();
                 agreeOnSpare();
+                raiseMinInSync();
             }
         } else if (policy.mayRemove(gone, group.followers.values(), agent)
                 && quorum.mayChangeTo(remaining, group.configuration.spare())) {
@@ -193,6 +194,28 @@ final class ConfigurationChanges {
                     known.version(),
                     state.successor(group.configuration, state.self, inSync, why)
                             .withSpare(spare));
+        }
+    }
+
+    /**
+     * R5: raises {@code minInSync} to the leader's setting, unless commits would need more members. Earlier commits may
+     * lack those. It is never lowered, so that a node without the setting cannot weaken the group.
+     */
+    private void raiseMinInSync() {
+        Configuration present = group.configuration;
+        int wanted = state.options.minInSync();
+        VersionedConfiguration known = agent.known();
+        if (wanted <= present.minInSync()
+                || !quorum.isServing()
+                || agent.proposal() != null
+                || known == null
+                || known.configuration().epoch() != present.epoch()) {
+            return;
+        }
+        Configuration next = state.successor(present, state.self, present.inSync(), "minInSync " + wanted)
+                .withMinInSync(wanted);
+        if (next.commitQuorum() == present.commitQuorum()) {
+            agent.propose(known.version(), next);
         }
     }
 
