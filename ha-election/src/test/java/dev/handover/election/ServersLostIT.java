@@ -203,11 +203,11 @@ class ServersLostIT {
         Duration session = Duration.ofMillis(1500);
         ServerProcess server = new ServerProcess(directory.resolve("server"));
         servers.add(server);
-        highest.set(1L << 40); // of a long life
+        highest.set(1L << 50); // above the floor that the clock gives
         LeaderElection a = candidate("a", session);
         LeaderElection b = candidate("b", session);
         awaitBeliever(a, b);
-        Await.until("it is told", () -> highest.get() > 1L << 40);
+        Await.until("it is told", () -> highest.get() > 1L << 50);
         long before = highest.get();
 
         server.wipe();
