@@ -174,6 +174,9 @@ final class NewGroupCheck {
                 + replica.node().directoryOf(replica.group()).getParent()
                 + " " + option + "'. To start empty without these data, run 'ha-admin group forget " + replica.group()
                 + " " + option + "', and start the nodes again. If another cluster archives there, give this one an"
-                + " archive of its own";
+                + " archive of its own"
+                + (store.voterStatus().isPresent()
+                        ? ". Both commands need the voters: run a witness in place of each stopped one (docs/voters.md)"
+                        : "");
     }
 }

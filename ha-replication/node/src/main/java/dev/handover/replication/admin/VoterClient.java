@@ -100,7 +100,7 @@ public final class VoterClient {
                             ? ""
                             : ". Compare the names and addresses in this list (--voters) with the present setting of"
                                     + " the nodes, and start the nodes. A voter whose application cannot run can be"
-                                    + " started as a witness with its directory");
+                                    + " started as a witness with its directory, also an empty one (docs/voters.md)");
         }
 
         private VoterStatus status() {
