@@ -246,6 +246,7 @@ class RisksTest {
         nodes.start("a", () -> nodes.byHand(node("a"))
                 .transport(NettyTransport.builder("127.0.0.1", 0).tls(tls).build()));
 
+        nodes.pass(Duration.ofDays(16)); // into the last quarter of its life
         Risk risk = nodes.await("a", EXPIRY, "node a, certificate between the nodes CN=a");
         assertThat(risk.severity()).isEqualTo(Risk.Severity.WARNING);
         assertThat(risk.remedy())
@@ -258,7 +259,7 @@ class RisksTest {
         certify("9000");
         nodes.awaitNone("a", EXPIRY);
 
-        nodes.pass(Duration.ofDays(3645));
+        nodes.pass(Duration.ofDays(3645 - 16));
         assertThat(nodes.await("a", EXPIRY, "authority between the nodes CN=Handover authority")
                         .remedy())
                 .startsWith("add a new authority to " + directory.resolve("ca.crt"));
