@@ -8,7 +8,8 @@ import java.util.List;
 
 /**
  * Proposes a leader's changes of the configuration, one at a time (R6): removes members (R7), adds learners (R8),
- * raises the feature level (R20) and {@code minInSync} (R5), and turns leases (R16) and the spare member (R28) on and off.
+ * raises the feature level (R20) and {@code minInSync} (R5), and turns leases (R16) and the spare member (R28) on and
+ * off.
  */
 final class ConfigurationChanges {
     private final ReplicaState state;
