@@ -41,7 +41,7 @@ class QuotaTest {
         clusters.forEach(InMemoryCluster::close);
     }
 
-    /** Waits until the instances have announced that the entries of maps have so many bytes. */
+    /** Waits until the announced room for entries is within these bounds. */
     private void awaitRoom(SharedState state, long least, long most) {
         SharedMachine machine = (SharedMachine) clusters.stream()
                 .filter(cluster -> cluster.log("node-1") == state.log())
