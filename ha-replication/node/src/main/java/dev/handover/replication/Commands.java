@@ -434,11 +434,6 @@ final class Commands {
         }
     }
 
-    /** Encodes the id of a session as the result of the command that opened it. */
-    static byte[] resultOfOpening(long sessionId) {
-        return ByteBuffer.allocate(Long.BYTES).putLong(sessionId).array();
-    }
-
     private static long idOf(byte[] result) {
         return result.length == Long.BYTES ? ByteBuffer.wrap(result).getLong() : 0;
     }

@@ -451,7 +451,7 @@ final class GroupApplier {
     private static void addReply(
             Origin.Forwarded forwarded, LogEntry entry, byte @Nullable [] result, Map<NodeId, List<Reply>> replies) {
         byte[] told = entry.kind() == LogEntry.Kind.OPEN_SESSION
-                ? Commands.resultOfOpening(entry.index())
+                ? ByteBuffer.allocate(Long.BYTES).putLong(entry.index()).array() // the id of the session
                 : result == null ? NOTHING : result;
         List<Reply> ofNode = replies.get(forwarded.node());
         if (ofNode == null) {

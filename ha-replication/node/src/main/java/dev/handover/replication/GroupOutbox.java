@@ -24,7 +24,7 @@ final class GroupOutbox {
     GroupOutbox(String label, StateMachine machine, LongSupplier wallClockMillis) {
         this.label = label;
         outbox = machine.outbox();
-        state = outbox == null ? new OutboxState() : outbox.state();
+        state = outbox == null ? new OutboxState() : OutboxParts.state(outbox);
         state.begin(label, wallClockMillis);
     }
 
@@ -56,7 +56,7 @@ final class GroupOutbox {
         }
         state.keep();
         if (any) {
-            outbox.delivery().look();
+            OutboxParts.delivery(outbox).look();
         }
     }
 
@@ -72,7 +72,7 @@ final class GroupOutbox {
         if (OutboxAcknowledgement.is(entry)) {
             state.delivered(OutboxAcknowledgement.of(entry).upTo());
             if (outbox != null) {
-                outbox.delivery().look();
+                OutboxParts.delivery(outbox).look();
             }
         }
     }
@@ -81,13 +81,13 @@ final class GroupOutbox {
 
     void connect(OutboxDelivery.Link link) {
         if (outbox != null) {
-            outbox.delivery().connect(link);
+            OutboxParts.delivery(outbox).connect(link);
         }
     }
 
     void leads(boolean now) {
         if (outbox != null) {
-            outbox.delivery().leads(now);
+            OutboxParts.delivery(outbox).leads(now);
         }
     }
 
@@ -95,13 +95,13 @@ final class GroupOutbox {
     CompletableFuture<Void> finish() {
         return outbox == null
                 ? CompletableFuture.completedFuture(null)
-                : outbox.delivery().finish();
+                : OutboxParts.delivery(outbox).finish();
     }
 
     /** Delivers nothing more. Any thread. */
     void end() {
         if (outbox != null) {
-            outbox.delivery().disconnect();
+            OutboxParts.delivery(outbox).disconnect();
         }
     }
 
@@ -128,7 +128,7 @@ final class GroupOutbox {
     void restore(OutboxState.Content content) {
         state.restore(content);
         if (outbox != null) {
-            outbox.delivery().look();
+            OutboxParts.delivery(outbox).look();
         } else if (!content.messages().isEmpty()) {
             LOG.warn(
                     "{} {} messages wait in the outbox, and this state machine has none, so that nothing delivers them."

@@ -108,7 +108,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
         Objects.requireNonNull(stateMachine, "stateMachine");
         Outbox outbox = stateMachine.outbox();
         if (outbox != null) {
-            outbox.state().checkFree();
+            OutboxParts.state(outbox).checkFree();
         }
         Replica replica = runtime.join(group, stateMachine);
         LocalLog log = new LocalLog(runtime, replica, stateMachine);

@@ -69,6 +69,9 @@ final class NodeLoop extends Worker {
         void look(long pausedNanos, boolean active);
     }
 
+    /** Interval at which the {@link Observer} is called. */
+    static final long OBSERVE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
     /** A tick that is later than this shows a pause. Shorter delays are usual on a busy machine. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
@@ -245,7 +248,7 @@ final class NodeLoop extends Worker {
         if (lateNanos > PAUSE_NANOS && !ticked.isEmpty()) {
             pausedNanos += lateNanos;
         }
-        if (nowNanos - observedNanos >= SlownessJudge.INTERVAL_NANOS) {
+        if (nowNanos - observedNanos >= OBSERVE_NANOS) {
             observedNanos = nowNanos;
             observer.look(pausedNanos, !ticked.isEmpty());
             pausedNanos = 0;

@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import java.time.Duration;
 import dev.handover.NodeId;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -12,6 +13,10 @@ import java.util.SortedMap;
  * @param second whether this node is of the second site, which creates no groups
  */
 record OtherSite(SortedMap<NodeId, InetSocketAddress> nodes, boolean second) {
+
+    /** The greatest age of a copy that is current. */
+    static final Duration CURRENT = Duration.ofSeconds(10);
+
     /** Bytes of log that a node keeps for the other site, beyond what it needs itself. */
     static final long BACKLOG_BYTES = 4L << 30;
 

@@ -88,6 +88,10 @@ public final class Outbox {
         void send(List<Message> messages) throws Exception;
     }
 
+    static {
+        OutboxParts.install(outbox -> outbox.delivery);
+    }
+
     private final OutboxState state;
     private final OutboxDelivery delivery;
 
@@ -138,13 +142,5 @@ public final class Outbox {
      */
     public Outbox withoutDelivery() {
         return new Outbox(state);
-    }
-
-    OutboxState state() {
-        return state;
-    }
-
-    OutboxDelivery delivery() {
-        return delivery;
     }
 }

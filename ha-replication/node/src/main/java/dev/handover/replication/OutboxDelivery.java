@@ -82,6 +82,10 @@ final class OutboxDelivery {
         this.state = state;
     }
 
+    OutboxState state() {
+        return state;
+    }
+
     // ---- the application
 
     synchronized Registration deliver(Sender newSender) {

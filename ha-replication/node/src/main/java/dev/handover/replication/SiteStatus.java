@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param detail the state in words, with the remedy if something is wrong
  */
 public record SiteStatus(State state, @Nullable Duration age, @Nullable NodeId otherLeader, String detail) {
-    /** The greatest age of a copy that is current. */
-    static final Duration CURRENT = Duration.ofSeconds(10);
 
     /**
      * Returns whether the group is being copied, and the copy is at most ten seconds old. Otherwise, {@link #detail}
@@ -24,7 +22,7 @@ public record SiteStatus(State state, @Nullable Duration age, @Nullable NodeId o
      */
     public boolean isCurrent() {
         boolean copies = state == State.LEADS || state == State.FOLLOWS && otherLeader != null;
-        return copies && age != null && age.compareTo(CURRENT) <= 0;
+        return copies && age != null && age.compareTo(OtherSite.CURRENT) <= 0;
     }
 
     /** What this site does with the group. Later releases may add constants. */

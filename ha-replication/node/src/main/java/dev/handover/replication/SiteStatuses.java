@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Puts the reports of a replica and of the other site into a {@link SiteStatus}. Pure. */
 final class SiteStatuses {
-    private static final long CURRENT_MILLIS = SiteStatus.CURRENT.toMillis();
+    private static final long CURRENT_MILLIS = OtherSite.CURRENT.toMillis();
     /** A failover is shorter. */
     private static final long UNHEARD_MILLIS = 5000;
 

@@ -33,7 +33,7 @@ final class SlownessJudge {
     record Finding(Part part, String reason, Set<NodeId> faster) {}
 
     /** Interval at which {@link #judge} is to be called. */
-    static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    static final long INTERVAL_NANOS = NodeLoop.OBSERVE_NANOS;
 
     /** A slow node must be well for this long, unless it has given away a leadership. */
     private static final long RECOVERY_NANOS = TimeUnit.MINUTES.toNanos(1);

@@ -39,14 +39,14 @@ class OutboxDeliveryTest {
 
         @Override
         public void acknowledge(long upTo) {
-            outbox.state().delivered(upTo);
+            OutboxParts.state(outbox).delivered(upTo);
         }
     }
 
     @Test
     void shouldRepeatNothingAfterARoundThatFoundNoMessages() throws Exception {
         Recipient recipient = new Recipient();
-        OutboxDelivery delivery = outbox.delivery();
+        OutboxDelivery delivery = OutboxParts.delivery(outbox);
         outbox.add(bytes("first"));
         outbox.deliver(recipient::take);
         delivery.connect(new Link());

@@ -10,7 +10,7 @@ public final class CheckedOutbox {
     /** Takes the outbox of the state machine, which may have none. */
     public CheckedOutbox(StateMachine machine) {
         Outbox outbox = machine.outbox();
-        state = outbox == null ? null : outbox.state();
+        state = outbox == null ? null : OutboxParts.state(outbox);
     }
 
     /** Call this before the state machine applies the command. */
