@@ -453,6 +453,7 @@
             <notimestamp>true</notimestamp>
             <doclint>all,-missing</doclint>
             <detectOfflineLinks>false</detectOfflineLinks>
+            <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
             <groups> <!-- as the first words of each package-info say, see JavadocGroupsTest -->
               <group>
                 <title>Start here</title>
@@ -468,7 +469,7 @@
               </group>
               <group>
                 <title>Internal</title>
-                <packages>dev.handover.evidence:dev.handover.io:dev.handover.io.internal:dev.handover.logging:dev.handover.netty.port:dev.handover.replication.internal:dev.handover.replication.protocol:dev.handover.replication.register:dev.handover.replication.site:dev.handover.replication.voters:dev.handover.timing</packages>
+                <packages>dev.handover.evidence:dev.handover.io:dev.handover.logging:dev.handover.netty.port:dev.handover.replication.protocol:dev.handover.replication.register:dev.handover.replication.site:dev.handover.replication.voters:dev.handover.timing</packages>
               </group>
             </groups>
           </configuration>

@@ -1,5 +1,7 @@
 package dev.handover;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.Dependency;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -101,7 +103,11 @@ public final class HouseRules {
         assertThat(CommonPool.usesIn(classes))
                 .as("uses of the JDK's common pool, which the application may block; use Timers or an executor")
                 .isEmpty();
-        slices().matching("dev.handover.(**)").should().beFreeOfCycles().check(classes);
+        slices().matching("dev.handover.(**)")
+                .should()
+                .beFreeOfCycles()
+                .ignoreDependency(DescribedPredicate.describe("an API uses its own internals", HouseRules::isInward))
+                .check(classes);
         assertThat(FileCircles.largerThan(LARGEST_CIRCLE, classes))
                 .as("more than %d files of one package that all depend on each other", LARGEST_CIRCLE)
                 .isEmpty();
@@ -127,6 +133,12 @@ public final class HouseRules {
                 }
             }
         });
+    }
+
+    /** Internal packages use the values of their API, and its entry points use them. That is the only circle allowed. */
+    private static boolean isInward(Dependency dependency) {
+        String internal = dependency.getOriginClass().getPackageName() + ".internal.";
+        return (dependency.getTargetClass().getBaseComponentType().getPackageName() + ".").startsWith(internal);
     }
 
     private static void onlyIn(JavaClasses classes, String first, String second, String library) {

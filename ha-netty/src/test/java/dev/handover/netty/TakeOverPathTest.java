@@ -9,11 +9,11 @@ import org.junit.jupiter.api.Test;
 class TakeOverPathTest {
     private static final Map<String, List<String>> PATH = Map.of(
             "dev.handover.netty.GuardedListener", List.of("disconnected", "refused"),
-            "dev.handover.replication.SnapshotExchange", List.of("disconnected"),
-            "dev.handover.replication.Peers", List.of("disconnected", "refused"),
-            "dev.handover.replication.Peers$News", List.of("run"),
-            "dev.handover.replication.ConfigurationStoreClient", List.of("compareAndSet", "known"),
-            "dev.handover.replication.ConfigurationStoreClient$Answer", List.of("accept", "compared"),
+            "dev.handover.replication.internal.transfer.SnapshotExchange", List.of("disconnected"),
+            "dev.handover.replication.internal.node.Peers", List.of("disconnected", "refused"),
+            "dev.handover.replication.internal.node.Peers$News", List.of("run"),
+            "dev.handover.replication.internal.store.ConfigurationStoreClient", List.of("compareAndSet", "known"),
+            "dev.handover.replication.internal.store.ConfigurationStoreClient$Answer", List.of("accept", "compared"),
             "dev.handover.replication.protocol.Preference",
                     List.of("candidateWait", "isUnwell", "isCutOff", "reachesAny"),
             "dev.handover.replication.protocol.PeerEvents", List.of("disconnected", "refused"),
@@ -25,14 +25,14 @@ class TakeOverPathTest {
             "dev.handover.netty.Hub", List.of("ended", "lost", "refused"),
             "dev.handover.netty.Peer", List.of("lost"),
             "dev.handover.netty.Dial", List.of("beginAfterLoss", "refused", "failed", "pauseAfter", "pauseFor"),
-            "dev.handover.replication.GroupApplier",
+            "dev.handover.replication.internal.state.GroupApplier",
                     List.of("apply", "addAnswer", "addReply", "send", "give", "leadership", "tellLeadership", "tell"),
-            "dev.handover.replication.GroupApplier$Task", List.of("run"),
-            "dev.handover.replication.Replica", List.of("disconnected", "reply"),
-            "dev.handover.replication.Requests", List.of("received"),
-            "dev.handover.replication.ReplySender", List.of("send", "disconnected"),
-            "dev.handover.replication.PayloadPool", List.of("place", "next"),
-            "dev.handover.replication.PendingAnswers",
+            "dev.handover.replication.internal.state.GroupApplier$Task", List.of("run"),
+            "dev.handover.replication.internal.node.Replica", List.of("disconnected", "reply"),
+            "dev.handover.replication.internal.requests.Requests", List.of("received"),
+            "dev.handover.replication.internal.requests.ReplySender", List.of("send", "disconnected"),
+            "dev.handover.replication.internal.calls.PayloadPool", List.of("place", "next"),
+            "dev.handover.replication.internal.requests.PendingAnswers",
                     List.of("forwarded", "take", "refuse", "answer", "originOf", "flush"));
 
     @Test

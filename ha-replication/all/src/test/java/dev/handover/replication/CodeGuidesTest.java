@@ -1,5 +1,7 @@
 package dev.handover.replication;
 
+import java.util.Map;
+import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.ProjectFiles;
@@ -20,11 +22,13 @@ import org.junit.jupiter.api.Test;
 class CodeGuidesTest {
     private static final String LIBRARY = "ha-replication";
     private static final String PROTOCOL = "ha-replication/log/src/main/java/dev/handover/replication/protocol";
-    private static final String NODE = "ha-replication/node/src/main/java/dev/handover/replication";
+    private static final String NODE = "ha-replication/node/src/main/java/dev/handover/replication/internal";
     private static final Pattern CLASS = Pattern.compile("`([A-Z]\\w+)(?:\\.\\w+)?`");
     private static final Pattern RULE = Pattern.compile("\\bR\\d+\\b");
-    /** Matches the declaration of a public top-level type, which is not indented. */
-    private static final Pattern PUBLIC_TYPE = Pattern.compile("^public ", Pattern.MULTILINE);
+    private static final Pattern PART = Pattern.compile("<li>\\{@code (\\w+)}");
+    private static final Pattern IMPORTED_PART =
+            Pattern.compile("import dev\\.handover\\.replication\\.internal\\.([a-z]+)\\.");
+
     /** One or more classes, and the rules that each of them implements. */
     private static final Pattern IMPLEMENTED = Pattern.compile("((?:`\\w+`(?: and )?)+) \\((R\\d+(?:, R\\d+)*)\\)");
 
@@ -37,23 +41,36 @@ class CodeGuidesTest {
     }
 
     @Test
-    void shouldListEveryInternalClassOfTheNode() throws IOException {
-        Set<String> listed =
-                found(CLASS, Files.readString(ProjectFiles.ROOT.resolve(NODE).resolve("package-info.java")));
-        Set<String> internal = new TreeSet<>();
+    void shouldListThePartsOfTheNodeInTheOrderOfTheirImports() throws IOException {
+        String guide = Files.readString(ProjectFiles.ROOT.resolve(NODE).resolve("package-info.java"));
+        List<String> listed = PART.matcher(guide).results().map(part -> part.group(1)).toList();
+        Set<String> there = new TreeSet<>();
         for (Path file : ProjectFiles.sources(NODE)) {
-            String name = ProjectFiles.className(file);
-            boolean isInPackage = name.equals("dev.handover.replication." + simpleName(name));
-            if (isInPackage
-                    && !name.endsWith("package-info")
-                    && !PUBLIC_TYPE.matcher(Files.readString(file)).find()) {
-                internal.add(simpleName(name));
+            String part = file.getParent().getFileName().toString();
+            if (!part.equals("internal")) {
+                there.add(part);
+                assertThat(listed.subList(0, listed.indexOf(part) + 1))
+                        .as("the parts up to %s, which has %s", part, file.getFileName())
+                        .containsAll(found(IMPORTED_PART, Files.readString(file)));
             }
         }
-        assertThat(internal).hasSizeGreaterThan(50);
-        assertThat(listed)
-                .as("internal classes that the comment in package-info.java names")
-                .containsExactlyInAnyOrderElementsOf(internal);
+
+        assertThat(listed).hasSizeGreaterThan(10).containsExactlyInAnyOrderElementsOf(there);
+    }
+
+    @Test
+    void shouldKeepEveryPackageSmall() throws IOException {
+        Map<String, Integer> files = new TreeMap<>();
+        for (String library : List.of("ha-core", "ha-election", LIBRARY, "ha-netty", "ha-spring")) {
+            for (Path file : ProjectFiles.sources(library)) {
+                String name = ProjectFiles.className(file);
+                files.merge(name.substring(0, name.lastIndexOf('.')), 1, Integer::sum);
+            }
+        }
+
+        assertThat(files).hasSizeGreaterThan(40);
+        files.values().removeIf(count -> count <= 60);
+        assertThat(files).as("packages of more than 60 files").isEmpty();
     }
 
     @Test

@@ -37,7 +37,9 @@ class JavadocGroupsTest {
         for (String library : LIBRARIES) {
             for (Path file : ProjectFiles.sources(library)) {
                 Matcher beginning = BEGINNING.matcher(Files.readString(file));
-                if (file.endsWith("package-info.java") && beginning.find()) {
+                if (file.endsWith("package-info.java")
+ && beginning.find()
+ && !beginning.group(2).contains(".internal")) { // these are not in the Javadoc
                     documented.put(beginning.group(2), beginning.group(1));
                 }
             }

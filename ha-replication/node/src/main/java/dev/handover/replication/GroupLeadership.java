@@ -1,5 +1,7 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.replica.LeaderWork;
+import dev.handover.replication.internal.values.NodeOptions;
 import dev.handover.Registration;
 import dev.handover.Role;
 import dev.handover.leadership.LeaderTask;

@@ -1,5 +1,17 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.node.NodeRuntime;
+import dev.handover.replication.internal.node.ProfiledNode;
+import dev.handover.replication.internal.node.Replica;
+import dev.handover.replication.internal.outbox.OutboxParts;
+import dev.handover.replication.internal.site.ReplicaSite;
+import dev.handover.replication.internal.state.NoStateMachine;
+import dev.handover.replication.internal.threads.Answer;
+import dev.handover.replication.internal.values.NodeOptions;
+import dev.handover.replication.internal.values.OtherSite;
+import dev.handover.replication.internal.values.SharedResources;
+import dev.handover.replication.internal.values.SpareSupport;
+import dev.handover.replication.internal.values.Standing;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaClosedException;

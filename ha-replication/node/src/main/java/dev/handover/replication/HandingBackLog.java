@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.calls.EventLoopPort;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

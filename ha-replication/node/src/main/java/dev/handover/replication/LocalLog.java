@@ -1,5 +1,18 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.calls.CallerSession;
+import dev.handover.replication.internal.calls.EventLoopPort;
+import dev.handover.replication.internal.calls.PayloadPool;
+import dev.handover.replication.internal.calls.Submission;
+import dev.handover.replication.internal.context.ReadRequest;
+import dev.handover.replication.internal.node.NodeRuntime;
+import dev.handover.replication.internal.node.Replica;
+import dev.handover.replication.internal.replica.MachineHost;
+import dev.handover.replication.internal.requests.Reads;
+import dev.handover.replication.internal.state.SnapshotQuestion;
+import dev.handover.replication.internal.status.StatusBoard;
+import dev.handover.replication.internal.threads.Answer;
+import dev.handover.replication.internal.values.Copies;
 import dev.handover.GroupId;
 import dev.handover.HandoverException;
 import dev.handover.NodeId;

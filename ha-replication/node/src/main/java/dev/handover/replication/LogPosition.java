@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.node.Replica;
 import dev.handover.StaleReadException;
 import java.util.UUID;
 

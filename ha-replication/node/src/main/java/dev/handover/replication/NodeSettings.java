@@ -1,5 +1,8 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.values.LeaderRanks;
+import dev.handover.replication.internal.values.NodeOptions;
+import dev.handover.replication.internal.values.OtherSite;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.archive.ArchiveSettings;

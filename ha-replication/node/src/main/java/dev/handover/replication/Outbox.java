@@ -1,5 +1,8 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.outbox.OutboxDelivery;
+import dev.handover.replication.internal.outbox.OutboxParts;
+import dev.handover.replication.internal.outbox.OutboxState;
 import dev.handover.CommandRejectedException;
 import dev.handover.Registration;
 import java.time.Duration;

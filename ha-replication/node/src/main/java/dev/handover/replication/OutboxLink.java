@@ -1,5 +1,7 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.node.Replica;
+import dev.handover.replication.internal.outbox.OutboxDelivery;
 import dev.handover.GroupId;
 import java.time.Duration;
 

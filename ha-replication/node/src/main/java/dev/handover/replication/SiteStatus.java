@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.values.OtherSite;
 import dev.handover.NodeId;
 import java.time.Duration;
 import java.util.Locale;

@@ -1,5 +1,7 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.node.NodeRuntime;
+import dev.handover.replication.internal.node.Replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;

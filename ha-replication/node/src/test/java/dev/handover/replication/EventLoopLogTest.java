@@ -1,5 +1,9 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.calls.Applier;
+import dev.handover.replication.internal.calls.EventLoopPort;
+import dev.handover.replication.internal.threads.NodeLoop;
+import dev.handover.replication.internal.threads.Worker;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;

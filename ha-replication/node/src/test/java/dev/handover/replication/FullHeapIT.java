@@ -1,5 +1,8 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.node.NodeRuntime;
+import dev.handover.replication.internal.replica.ReplicaShutdown;
+import dev.handover.replication.internal.threads.Worker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.harness.Child;

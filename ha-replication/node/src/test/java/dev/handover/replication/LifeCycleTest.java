@@ -1,5 +1,7 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.node.NodeShutdown;
+import dev.handover.replication.internal.node.Peers;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;

@@ -1,5 +1,8 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.disk.DiskWriter;
+import dev.handover.replication.internal.node.NodeRuntime;
+import dev.handover.replication.internal.threads.Worker;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;

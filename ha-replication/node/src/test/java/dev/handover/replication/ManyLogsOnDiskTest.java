@@ -1,5 +1,7 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.disk.JournaledLogs;
+import dev.handover.replication.internal.disk.NodeJournal;
 import static dev.handover.replication.TestCluster.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,5 +1,7 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.outbox.OutboxDelivery;
+import dev.handover.replication.internal.outbox.OutboxParts;
 import static dev.handover.replication.MailMachine.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.values.LeaderRanks;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.disk.JournaledLogs;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;

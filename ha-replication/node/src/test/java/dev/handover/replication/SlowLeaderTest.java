@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.slowness.TimingReport;
 import static dev.handover.replication.TestCluster.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 

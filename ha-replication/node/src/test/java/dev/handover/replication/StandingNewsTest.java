@@ -1,5 +1,8 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.internal.node.Replica;
+import dev.handover.replication.internal.status.StandingNews;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import java.lang.reflect.Proxy;

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Nodes of one group in one JVM, over memory only. */
-final class TestCluster implements AutoCloseable {
+public final class TestCluster implements AutoCloseable {
     static final GroupId GROUP = GroupId.of("g");
     static final Duration LONG = Duration.ofSeconds(20);
 
@@ -47,9 +47,9 @@ final class TestCluster implements AutoCloseable {
     Supplier<Transport> transports = network::transport;
 
     /** One node of it. */
-    record Running(HaNode node, ReplicatedLog log, Journal journal, List<HaEvent> seen) {
+    public record Running(HaNode node, ReplicatedLog log, Journal journal, List<HaEvent> seen) {
         /** The events so far, those included that were published and are still on their way to listeners. */
-        List<HaEvent> events() {
+        public List<HaEvent> events() {
             CountDownLatch told = new CountDownLatch(1);
             node.events().execute(told::countDown);
             try {
@@ -62,9 +62,9 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Remembers every command; answers with how many there were. */
-    static class Journal implements StateMachine {
+    public static class Journal implements StateMachine {
         final List<String> commands = new CopyOnWriteArrayListOfManyReads();
-        final List<String> leadership = new CopyOnWriteArrayList<>();
+        public final List<String> leadership = new CopyOnWriteArrayList<>();
 
         @Override
         public byte[] apply(Command command) {
@@ -192,7 +192,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Starts the first, which founds the group and leads, then the others, and waits until all are in sync. */
-    List<Running> startInSync(String... ids) throws Exception {
+    public List<Running> startInSync(String... ids) throws Exception {
         List<Running> started = new ArrayList<>();
         for (String id : ids) {
             Running next = start(id);
@@ -202,7 +202,7 @@ final class TestCluster implements AutoCloseable {
         return started;
     }
 
-    void crash(String id) {
+    public void crash(String id) {
         running.remove(id).node.crash();
     }
 

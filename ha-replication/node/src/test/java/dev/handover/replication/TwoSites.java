@@ -1,5 +1,7 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.node.NodeRuntime;
+import dev.handover.replication.internal.site.SiteDesk;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.bytes;
 
@@ -27,21 +29,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Two sites in one JVM, on real disks. The nodes of each site are its voters. */
-final class TwoSites implements AutoCloseable {
-    final List<String> home;
-    final List<String> second;
+public final class TwoSites implements AutoCloseable {
+    public final List<String> home;
+    public final List<String> second;
     final InMemoryNetwork network = new InMemoryNetwork();
-    final Map<String, Running> running = new ConcurrentHashMap<>();
+    public final Map<String, Running> running = new ConcurrentHashMap<>();
     Consumer<HaNode.Builder> settings = builder -> {};
 
     /** Groups that each node joins besides the usual one. */
-    List<GroupId> moreGroups = List.of();
+    public List<GroupId> moreGroups = List.of();
     /** If it is set, the first site uses it instead of voters. */
-    InMemoryConfigurationStore homeStore;
+    public InMemoryConfigurationStore homeStore;
 
     private final Path directory;
 
-    TwoSites(Path directory, int nodesOfEach) {
+    public TwoSites(Path directory, int nodesOfEach) {
         this.directory = directory;
         home = List.of("a1", "a2", "a3").subList(0, nodesOfEach);
         second = List.of("b1", "b2", "b3").subList(0, nodesOfEach);
@@ -55,12 +57,12 @@ final class TwoSites implements AutoCloseable {
         return site.stream().map(id -> id + "=memory:" + port(id)).collect(Collectors.joining(","));
     }
 
-    Path directoryOf(String id) {
+    public Path directoryOf(String id) {
         return directory.resolve(id).resolve(GROUP.value());
     }
 
     /** Starts the nodes, and then lets them join, as processes do that start at the same time. */
-    void start(List<String> ids) {
+    public void start(List<String> ids) {
         for (HaNode node : ids.stream().map(this::node).toList()) {
             SnapshotJournal journal = new SnapshotJournal();
             running.put(
@@ -89,14 +91,14 @@ final class TwoSites implements AutoCloseable {
     }
 
     /** Starts both sites, and waits until all replicas have caught up. */
-    void startBoth() throws Exception {
+    public void startBoth() throws Exception {
         start(second);
         start(home);
         awaitReady(home);
         awaitReady(second);
     }
 
-    void awaitReady(List<String> ids) throws Exception {
+    public void awaitReady(List<String> ids) throws Exception {
         for (String id : ids) {
             HaNode node = running.get(id).node();
             for (GroupId group : node.groups()) {
@@ -108,7 +110,7 @@ final class TwoSites implements AutoCloseable {
         }
     }
 
-    void crash(List<String> ids) {
+    public void crash(List<String> ids) {
         ids.forEach(id -> running.remove(id).node().crash());
     }
 
@@ -147,7 +149,7 @@ final class TwoSites implements AutoCloseable {
         return running.get(id).node().siteStatus(GROUP).orElseThrow();
     }
 
-    void awaitState(List<String> ids, State state) throws InterruptedException {
+    public void awaitState(List<String> ids, State state) throws InterruptedException {
         for (String id : ids) {
             Await.until(id + " " + state, () -> status(id).state() == state);
         }
@@ -164,12 +166,12 @@ final class TwoSites implements AutoCloseable {
         return found[0];
     }
 
-    void write(String id, String command) throws Exception {
+    public void write(String id, String command) throws Exception {
         running.get(id).log().submit(bytes(command)).get(30, TimeUnit.SECONDS);
     }
 
     /** Returns the commands that a node has applied, after a linearizable read. */
-    List<String> read(String id) throws Exception {
+    public List<String> read(String id) throws Exception {
         Running node = running.get(id);
         return node.log()
                 .read(Consistency.LINEARIZABLE, () -> List.copyOf(node.journal().commands))
@@ -177,18 +179,18 @@ final class TwoSites implements AutoCloseable {
     }
 
     /** Makes a request as {@code ha-admin site} does. */
-    Map<String, Object> ask(String id, String request) throws Exception {
+    public Map<String, Object> ask(String id, String request) throws Exception {
         return ask(id, GROUP, request);
     }
 
-    Map<String, Object> ask(String id, GroupId group, String request) throws Exception {
+    public Map<String, Object> ask(String id, GroupId group, String request) throws Exception {
         NodeRuntime node = running.get(id).node().runtime();
         return SiteDesk.done(group, node.replica(group).site(), node.siteStart(), request)
                 .get(30, TimeUnit.SECONDS);
     }
 
     /** Repeats a request while it is refused, which changes nothing. */
-    Map<String, Object> insist(List<String> site, boolean onLeader, String request) throws Exception {
+    public Map<String, Object> insist(List<String> site, boolean onLeader, String request) throws Exception {
         AtomicReference<Map<String, Object>> answer = new AtomicReference<>();
         AtomicReference<Throwable> refusal = new AtomicReference<>();
         Await.until(() -> "'" + request + "' is accepted; last refusal: " + refusal.get(), () -> {
@@ -207,7 +209,7 @@ final class TwoSites implements AutoCloseable {
     }
 
     /** Takes the group over as soon as that is allowed, and returns what was shown. */
-    Map<String, Object> takeOver(List<String> site) throws Exception {
+    public Map<String, Object> takeOver(List<String> site) throws Exception {
         Map<String, Object> plan = insist(site, false, "plan");
         insist(site, false, "take-over " + plan.get("lastIndex"));
         awaitState(site, State.LEADS);

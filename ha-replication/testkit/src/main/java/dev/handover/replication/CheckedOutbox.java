@@ -1,5 +1,7 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.outbox.OutboxParts;
+import dev.handover.replication.internal.outbox.OutboxState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

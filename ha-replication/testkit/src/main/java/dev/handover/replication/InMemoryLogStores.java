@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.replication.protocol.LogEntry;

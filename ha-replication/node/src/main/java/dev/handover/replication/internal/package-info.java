@@ -1,4 +1,26 @@
-/** Internal: the node's interface to state machines that are part of the library. No release promises this package. */
+/**
+ * Internal: the parts of a node, and what other modules of Handover use of it. No release promises this package or
+ * those below it. Each part imports only parts that come before it, so read them in this order:
+ *
+ * <ol>
+ *   <li>{@code values}: checked settings and small values
+ *   <li>{@code threads}: workers, their mailboxes, and the event loop
+ *   <li>{@code calls}: a command from its caller to its answer, and the applier thread
+ *   <li>{@code disk}: the thread that writes the logs
+ *   <li>{@code history}: what other nodes and the other site have of a group
+ *   <li>{@code context}: what the following parts see of their replica and node
+ *   <li>{@code store}: the configuration store, and the checks before a replica starts
+ *   <li>{@code outbox}: messages and their delivery
+ *   <li>{@code state}: applies entries, and writes and restores snapshots
+ *   <li>{@code transfer}: snapshots between nodes
+ *   <li>{@code requests}: commands, reads and transfers on the event loop
+ *   <li>{@code status}: the published state, its listeners, and warnings
+ *   <li>{@code slowness}: finds a slow node
+ *   <li>{@code site}: the link to a second site
+ *   <li>{@code replica}: executes the effects of the protocol core, and ends a replica
+ *   <li>{@code node}: creates and connects all of them
+ * </ol>
+ */
 @NullMarked
 package dev.handover.replication.internal;
 

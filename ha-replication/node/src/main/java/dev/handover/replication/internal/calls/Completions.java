@@ -1,0 +1,41 @@
+package dev.handover.replication.internal.calls;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers of the event loop to callers. They are collected here and given on the applier thread, because callers'
+ * callbacks must not block the event loop. Belongs to the event loop.
+ */
+public final class Completions {
+    private List<Runnable> waiting = new ArrayList<>();
+
+    public <T> void complete(CompletableFuture<T> future, T result) {
+        if (!future.isDone()) {
+            waiting.add(() -> future.complete(result));
+        }
+    }
+
+    public void end(Submission submission, byte @Nullable [] result, @Nullable Throwable failure) {
+        if (!submission.isEnded()) {
+            waiting.add(() -> submission.end(result, failure));
+        }
+    }
+
+    public void fail(CompletableFuture<?> future, Throwable reason) {
+        if (!future.isDone()) {
+            waiting.add(() -> future.completeExceptionally(reason));
+        }
+    }
+
+    public void flush(Applier applier) {
+        if (waiting.isEmpty()) {
+            return;
+        }
+        List<Runnable> now = waiting;
+        waiting = new ArrayList<>();
+        applier.answer(now);
+    }
+}

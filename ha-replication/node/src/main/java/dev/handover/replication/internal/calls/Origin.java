@@ -1,0 +1,12 @@
+package dev.handover.replication.internal.calls;
+
+import dev.handover.NodeId;
+
+/**
+ * The source of a proposal: a caller on this node or another node that forwarded it, which wait for its result, or the
+ * outbox, which does not.
+ */
+public sealed interface Origin permits Submission, Origin.Forwarded, OutboxAcknowledgement {
+    /** A command that was forwarded by another node, which identifies it by its own tag. */
+    record Forwarded(NodeId node, long tag) implements Origin {}
+}

@@ -1,0 +1,94 @@
+package dev.handover.replication.internal.context;
+
+import dev.handover.replication.internal.calls.Applier;
+import dev.handover.replication.internal.disk.DiskWriter;
+import dev.handover.replication.internal.history.HistorySearch;
+import dev.handover.replication.internal.history.SiteStart;
+import dev.handover.replication.internal.threads.NodeLoop;
+import dev.handover.replication.internal.threads.PauseWatch;
+import dev.handover.replication.internal.threads.SnapshotThread;
+import dev.handover.replication.internal.values.NodeOptions;
+import dev.handover.GroupId;
+import dev.handover.NodeId;
+import dev.handover.archive.Archiver;
+import dev.handover.continuity.FailoverRecorder;
+import dev.handover.coordination.Member;
+import dev.handover.coordination.StoreDescription;
+import dev.handover.event.EventBus;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What the parts of a replica use of their node: options, threads, and information about other nodes. Any thread. */
+public interface NodeContext {
+    NodeOptions options();
+
+    /** The thread of the state machines. */
+    Applier applier();
+
+    /** The thread that steps the protocol cores. */
+    NodeLoop loop();
+
+    /** The thread that writes the logs. */
+    DiskWriter disk();
+
+    /** Writes snapshots. */
+    SnapshotThread snapshotThread();
+
+    /** Sends and receives snapshots. */
+    SnapshotThread transferThread();
+
+    EventBus events();
+
+    /** Returns the record of the groups' leaders and failovers. */
+    FailoverRecorder recorder();
+
+    /** Returns the registered nodes, as they were last read. */
+    List<Member> members();
+
+    /** Returns the nodes to which there are connections. */
+    List<NodeId> connected();
+
+    /** Returns what finds histories of a group on other nodes. */
+    HistorySearch histories();
+
+    /** Returns the address at which this node listens. */
+    InetSocketAddress address();
+
+    /** Returns the announced address of another node's transport; null if it is unknown. */
+    @Nullable
+    InetSocketAddress addressOf(NodeId peer);
+
+    /** Returns why there is no connection with that node, as the end of a message; empty if none was refused. */
+    String refusalOf(@Nullable NodeId peer);
+
+    /** Returns how messages for operators name the configuration store. */
+    StoreDescription store();
+
+    /** Returns why the configuration store does not answer; empty if it does. */
+    String storeTrouble();
+
+    /** Returns the time that a leader assigns to entries, in milliseconds since 1970. */
+    long wallClockMillis();
+
+    /** Detects pauses of the process. */
+    PauseWatch pauses();
+
+    /**
+     * Returns whether this node was registered, which shows that no other process had its id and one of its groups at
+     * that time.
+     */
+    boolean hasUniqueId();
+
+    /** Returns the directory of the group's log. */
+    Path directoryOf(GroupId group);
+
+    /** Returns what decides which site creates a group; null if there is no other site. */
+    @Nullable
+    SiteStart siteStart();
+
+    /** Returns the archive of the groups; null if nothing is archived. */
+    @Nullable
+    Archiver archiver();
+}

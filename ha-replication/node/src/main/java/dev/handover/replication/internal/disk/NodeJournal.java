@@ -1,0 +1,117 @@
+package dev.handover.replication.internal.disk;
+
+import dev.handover.io.IoErrors;
+import dev.handover.logging.Loggers;
+import dev.handover.replication.storage.Journal;
+import dev.handover.replication.storage.Journals;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The journal in which many logs of a node are synced together while they are written at the same time. Created when it
+ * is first needed. On the disk thread, except where noted.
+ */
+public final class NodeJournal {
+    private static final Logger LOG = Loggers.of(NodeJournal.class);
+    private static final long TRY_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long STOP_MILLIS = 2_000;
+
+    private final String name;
+    private final Journals journals;
+    /** Runs a task on the disk thread; returns false if that thread has ended. */
+    private final Predicate<Runnable> run;
+
+    private @Nullable Journal current;
+    private volatile @Nullable Thread maker;
+    private volatile boolean closed;
+    private volatile long notBeforeNanos = System.nanoTime();
+
+    NodeJournal(String name, Journals journals, Predicate<Runnable> run) {
+        this.name = name;
+        this.journals = journals;
+        this.run = run;
+    }
+
+    /** Returns the journal that is being written; null if there is none. */
+    @Nullable
+    Journal current() {
+        return current;
+    }
+
+    /** Begins to create a journal, because many logs are being written, unless there is one. */
+    void want() {
+        if (current != null || maker != null || System.nanoTime() - notBeforeNanos < 0) {
+            return;
+        }
+        Thread thread = new Thread(this::make, name + "-journal");
+        thread.setDaemon(true);
+        maker = thread;
+        thread.start();
+    }
+
+    /** Creates the journal, on a separate thread. */
+    private void make() {
+        try {
+            Journal made = journals.create();
+            if (!run.test(() -> {
+                maker = null;
+                current = made;
+                LOG.info("{} forces the logs that are written together in {}", name, made);
+            })) {
+                made.delete();
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            if (!closed) {
+                LOG.warn("{} has no journal, so each of its logs is forced for itself: {}", name, IoErrors.reason(e));
+            }
+            notBeforeNanos = System.nanoTime() + TRY_AGAIN_NANOS;
+            maker = null;
+        }
+    }
+
+    /** Stops writing to the journal. It is kept until all logs that depend on it have been opened again. */
+    void retire() {
+        end(Journal::close);
+    }
+
+    /** Deletes the journal, because no log depends on it any longer. */
+    void delete() {
+        end(Journal::delete);
+    }
+
+    private void end(Ending how) {
+        Journal ended = current;
+        current = null;
+        if (ended != null) {
+            try {
+                how.apply(ended);
+            } catch (IOException e) {
+                LOG.warn("{} could not close or remove the journal {}: {}", name, ended, IoErrors.reason(e));
+            }
+        }
+    }
+
+    @FunctionalInterface
+    private interface Ending {
+        void apply(Journal journal) throws IOException;
+    }
+
+    /** Releases all resources. No other method may be called afterwards. */
+    void close() {
+        try {
+            closed = true;
+            journals.close(); // makes the creating thread end soon
+            Thread making = maker;
+            if (making != null) {
+                making.join(STOP_MILLIS);
+            }
+        } catch (IOException e) {
+            LOG.warn("{} could not give up the lock of its journals: {}", name, IoErrors.reason(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,326 @@
+package dev.handover.replication.internal.node;
+
+import dev.handover.replication.internal.replica.LeaderWork;
+import dev.handover.replication.internal.threads.ClosingThread;
+import dev.handover.replication.internal.values.SharedResources;
+import dev.handover.GroupId;
+import dev.handover.LastCopyException;
+import dev.handover.archive.Archiver;
+import dev.handover.logging.Loggers;
+import dev.handover.timing.Timers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+
+/**
+ * Stops single groups of a node, or the node with all of them. It first ends leaderships and answers callers, then
+ * closes connections, then ends the threads and closes what they use. Each step has a time limit, so closing always
+ * ends. Any thread.
+ */
+public final class NodeShutdown {
+    private static final Logger LOG = Loggers.of("dev.handover.replication.internal.node.NodeRuntime");
+    private static final Duration STOP_MARGIN = Duration.ofSeconds(2);
+    /**
+     * Pause between leaving the groups and closing the connections. The other nodes have just changed the
+     * configuration, and handling lost connections at that moment would delay their callers.
+     */
+    public static final Duration DISCONNECT_DELAY = Duration.ofMillis(50);
+
+    /** Time for archiving the last commits, which possibly no other node can archive. */
+    private static final Duration ARCHIVE_MARGIN = Duration.ofSeconds(1);
+
+    private final NodeRuntime node;
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    NodeShutdown(NodeRuntime node) {
+        this.node = node;
+    }
+
+    /** Returns whether closing has begun or is complete. */
+    boolean hasBegun() {
+        return closing.get();
+    }
+
+    // ---- single groups
+
+    /** Stops one group in order. Blocks, except on one of the node's own threads, where it only begins the stop. */
+    public void leave(Replica replica) {
+        replica.shutdown().leaderWork().closedByThisThread();
+        ClosingThread.run(threadName(), !isOwnThread(), () -> {
+            stopAndArchive(List.of(replica));
+            leaveNow(replica);
+        });
+    }
+
+    private String threadName() {
+        return "handover-" + node.self() + "-closer";
+    }
+
+    /**
+     * Stops the replicas in parallel, and archives what they know to be committed, because all nodes may be stopping.
+     */
+    private void stopAndArchive(Collection<Replica> leaving) {
+        List<CompletableFuture<Void>> deliveries =
+                leaving.stream().map(this::finishDelivery).toList();
+        endTasks(leaving, node.options().drainTimeout());
+        deliveries.forEach(CompletableFuture::join);
+        List<Replica> inSync = leaving.stream()
+                .filter(replica -> replica.standing().isInSync(replica.self()))
+                .toList();
+        for (Replica replica : leaving) {
+            node.loop().run(replica.shutdown()::stop);
+        }
+        Archiver archiver = node.archiver();
+        if (archiver != null) {
+            inSync.forEach(this::awaitStopped);
+            archiver.finish(inSync.stream().map(Replica::group).toList(), ARCHIVE_MARGIN);
+        }
+    }
+
+    /** Ends the leader tasks while their replicas still lead, so that they do not overlap with the next leader's. */
+    private static void endTasks(Collection<Replica> leaving, Duration patience) {
+        long deadlineNanos = System.nanoTime() + patience.toNanos();
+        leaving.forEach(replica -> replica.shutdown().leaderWork().endTasks());
+        leaving.forEach(replica -> replica.shutdown().leaderWork().awaitTasks(deadlineNanos));
+    }
+
+    /** Does the same for one replica without blocking. */
+    private CompletableFuture<Void> endTasksSoon(Replica replica, Duration timeout) {
+        LeaderWork work = replica.shutdown().leaderWork();
+        if (!work.hasTasks()) {
+            work.endTasks();
+            return CompletableFuture.completedFuture(null);
+        }
+        work.closedByThisThread();
+        Duration drainTimeout = node.options().drainTimeout();
+        Duration patience = timeout.compareTo(drainTimeout) < 0 ? timeout : drainTimeout;
+        return CompletableFuture.runAsync(
+                () -> endTasks(List.of(replica), patience), task -> ClosingThread.run(threadName(), false, task));
+    }
+
+    /**
+     * Lets the outbox acknowledge what is being delivered, so that the next leader does not deliver it again. Completes
+     * within the drain timeout.
+     */
+    private CompletableFuture<Void> finishDelivery(Replica replica) {
+        return Timers.SHARED.completeOnTimeout(
+                replica.appliedState().outbox().finish(),
+                null,
+                node.options().drainTimeout().toNanos(),
+                TimeUnit.NANOSECONDS);
+    }
+
+    private void leaveNow(Replica replica) {
+        node.loop().run(replica.shutdown()::stop);
+        awaitStopped(replica);
+        replica.shutdown().leaderWork().endListeners();
+        if (node.remove(replica)) {
+            release(replica);
+            node.recorder().left(replica.group());
+            node.drains().look();
+        }
+    }
+
+    /** Releases the replica's resources, after all tasks that were submitted for it are done. */
+    private void release(Replica replica) {
+        Archiver archiver = node.archiver();
+        if (archiver != null) {
+            archiver.remove(replica.group());
+        }
+        CountDownLatch released = new CountDownLatch(2);
+        node.loop().run(() -> node.loop().remove(replica));
+        node.transferThread().run(replica.snapshotTransfer()::stop); // before the store is closed
+        node.disk().close(replica.logWrites(), true, released::countDown);
+        if (node.applier().isInSystemExit()) {
+            released.countDown(); // the applier waits for a shutdown hook that closes this node
+        } else {
+            node.applier().run(released::countDown);
+        }
+        try {
+            if (!released.await(STOP_MARGIN.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn("{} disk or state machine is still at work {} after the end", replica.label(), STOP_MARGIN);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void awaitStopped(Replica replica) {
+        Duration drainTimeout = node.options().drainTimeout();
+        if (!await(replica.shutdown().stopped(), drainTimeout.multipliedBy(3).plus(STOP_MARGIN))) {
+            LOG.warn(
+                    "{} did not stop in order within three times {}; it is stopped now", replica.label(), drainTimeout);
+            node.loop().run(() -> replica.shutdown().stopNow("it did not stop in order"));
+            await(replica.shutdown().stopped(), STOP_MARGIN);
+        }
+    }
+
+    private static boolean await(CompletableFuture<String> stopped, Duration time) {
+        try {
+            stopped.get(time.toMillis(), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException | ExecutionException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // does not wait any longer; the other steps of closing follow
+            return false;
+        }
+    }
+
+    private boolean isOwnThread() {
+        return node.loop().isCurrentThread()
+                || node.disk().isCurrentThread()
+                || node.applier().isCallbackThread()
+                || node.events().isOwnThread();
+    }
+
+    // ---- the node
+
+    /** Transfers the leadership of all groups at the same time, as far as other nodes can take it. */
+    public CompletableFuture<Void> prepareClose(Duration timeout) {
+        List<CompletableFuture<Void>> all = new ArrayList<>();
+        for (Replica replica : node.replicas()) {
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            Runnable prepare = () -> replica.shutdown().prepareStop(done, timeout.toNanos());
+            CompletableFuture<Void> idle =
+                    CompletableFuture.allOf(finishDelivery(replica), endTasksSoon(replica, timeout));
+            all.add(idle.thenCompose(finished -> {
+                if (!node.loop().tryRun(prepare)) {
+                    done.complete(null); // the node is closed
+                }
+                return done;
+            }));
+        }
+        return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new));
+    }
+
+    /** Closes the node, unless that would remove the last in-sync copy of a group (R13). */
+    public void stop(boolean force) {
+        List<GroupId> last = node.replicas().stream()
+                .filter(replica -> replica.standing().isLastCopy(replica.self()))
+                .map(Replica::group)
+                .sorted()
+                .toList();
+        if (!force && !last.isEmpty()) {
+            throw new LastCopyException(
+                    "[" + node.self() + "] holds the last in-sync copy of " + last
+                            + ", which would be down until this node is back; start another replica and wait until it is in sync, or stop by force");
+        }
+        close();
+    }
+
+    /**
+     * Closes the node, or waits until another thread has closed it. On one of the node's own threads, it only begins.
+     */
+    public void close() {
+        node.replicas().forEach(replica -> replica.shutdown().leaderWork().closedByThisThread());
+        if (!closing.compareAndSet(false, true)) {
+            if (!isOwnThread()) {
+                awaitClosed();
+            }
+        } else {
+            ClosingThread.run(threadName(), !isOwnThread(), this::closeNow);
+        }
+    }
+
+    /** Waits for the end of {@link #close}. */
+    public void awaitEnd() throws InterruptedException {
+        if (isOwnThread()) {
+            throw new IllegalStateException("thread " + Thread.currentThread().getName() + " belongs to node "
+                    + node.self() + ", which could not be closed while it waits; wait in main");
+        }
+        closed.await();
+    }
+
+    private void awaitClosed() {
+        boolean interrupted = false;
+        while (true) {
+            try {
+                closed.await();
+                break;
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void closeNow() {
+        endWatches();
+        try {
+            stopAndArchive(node.replicas()); // all in parallel, then one after another
+            for (Replica replica : node.replicas()) {
+                leaveNow(replica);
+            }
+            if (!node.connected().isEmpty()) {
+                // Handling lost connections earlier would delay the other nodes.
+                LockSupport.parkNanos(DISCONNECT_DELAY.toNanos());
+            }
+            node.unwatch();
+            node.peers().leave();
+            closeTransport();
+        } finally {
+            node.closeArchive(); // while the event loop still answers the archiver
+            node.threads().end();
+            try {
+                closeStore();
+            } finally {
+                node.events().close();
+                closed.countDown();
+            }
+        }
+    }
+
+    private void endWatches() {
+        node.drains().close();
+        node.recorder().endDrills();
+        node.storeWatch().end();
+    }
+
+    private void closeTransport() {
+        SharedResources.release(node.transport());
+        node.transport().close();
+    }
+
+    private void closeStore() {
+        node.recorder().close();
+        if (SharedResources.release(node.configurationStore())) {
+            node.configurationStore().close();
+        }
+    }
+
+    /**
+     * Ends the node as a crash of the process would: peers are not notified, nothing is synced, and callers get no
+     * answers. For tests.
+     */
+    public void crash() {
+        if (!closing.compareAndSet(false, true)) {
+            return;
+        }
+        endWatches();
+        node.closeArchive();
+        node.threads().kill();
+        closeTransport();
+        node.unwatch();
+        node.threads().join();
+        for (Replica replica : node.replicas()) {
+            replica.appliedState().outbox().end();
+            replica.store().close();
+        }
+        closeStore();
+        node.events().close();
+        closed.countDown();
+    }
+}

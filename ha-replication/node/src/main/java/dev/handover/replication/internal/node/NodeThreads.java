@@ -1,0 +1,137 @@
+package dev.handover.replication.internal.node;
+
+import dev.handover.replication.internal.calls.Applier;
+import dev.handover.replication.internal.calls.CallbackWatch;
+import dev.handover.replication.internal.disk.DiskWriter;
+import dev.handover.replication.internal.replica.Rehearsing;
+import dev.handover.replication.internal.threads.NodeLoop;
+import dev.handover.replication.internal.threads.SnapshotThread;
+import dev.handover.replication.internal.threads.Worker;
+import dev.handover.replication.internal.values.NodeOptions;
+import dev.handover.replication.internal.values.OtherSite;
+import dev.handover.GroupId;
+import dev.handover.archive.ArchiveSettings;
+import dev.handover.event.EventBus;
+import dev.handover.replication.storage.Journals;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The threads that serve all groups of one node. */
+final class NodeThreads {
+    private static final long STOP_MILLIS = 2_000;
+
+    private final NodeLoop loop;
+    private final DiskWriter disk;
+    private final Applier applier;
+    private final CallbackWatch callbackWatch;
+    private final SnapshotThread snapshots;
+    private final SnapshotThread transfers;
+    private final Rehearsing rehearsing;
+
+    /**
+     * Creates the threads; {@link #start} starts them.
+     *
+     * @param replicas finds the replica of a group
+     * @param transport runs a task on the transport's thread
+     * @param lookAtSnapshots is called every 500 ms
+     * @param lookAtTransfers is called every 10 ms while it returns true
+     */
+    NodeThreads(
+            String name,
+            NodeOptions options,
+            EventBus events,
+            Journals journals,
+            Function<GroupId, NodeLoop.@Nullable Member> replicas,
+            Predicate<Runnable> transport,
+            BooleanSupplier lookAtSnapshots,
+            BooleanSupplier lookAtTransfers) {
+        loop = new NodeLoop(name + "-loop", options.protocol(), replicas, transport);
+        ArchiveSettings archive = options.archive();
+        long backlogBytes = Math.max(
+                archive == null ? 0 : archive.backlogBytes(),
+                options.otherSite() == null ? 0 : OtherSite.BACKLOG_BYTES);
+        disk = new DiskWriter(name + "-disk", loop, journals, backlogBytes);
+        applier = new Applier(name + "-apply", loop);
+        callbackWatch = new CallbackWatch(applier, events, options.commandTimeout());
+        snapshots = new SnapshotThread(name + "-snapshot", 500, lookAtSnapshots);
+        transfers = new SnapshotThread(name + "-transfer", 10, lookAtTransfers);
+        rehearsing = new Rehearsing(name + "-rehearsal", options.protocol());
+    }
+
+    /**
+     * Sets the actions for the case that one of the threads ends with an error. Call it before the start.
+     *
+     * @param withoutMemory runs if there is no memory for the action or for the log line; must not allocate
+     */
+    void whenFailed(BiConsumer<Worker, Throwable> action, Runnable withoutMemory) {
+        for (Worker worker : workers()) {
+            worker.whenFailed(e -> action.accept(worker, e));
+            worker.whenNoMemory(withoutMemory);
+        }
+    }
+
+    private List<Worker> workers() {
+        return List.of(loop, disk, snapshots, transfers, applier);
+    }
+
+    /** Returns the thread that runs the protocol cores. */
+    NodeLoop loop() {
+        return loop;
+    }
+
+    /** Returns the thread that writes the logs. */
+    DiskWriter disk() {
+        return disk;
+    }
+
+    /** Returns the thread that calls the state machines and completes futures. */
+    Applier applier() {
+        return applier;
+    }
+
+    /** Returns the thread that writes snapshots. */
+    SnapshotThread snapshots() {
+        return snapshots;
+    }
+
+    /** Returns the thread that sends and receives snapshots. */
+    SnapshotThread transfers() {
+        return transfers;
+    }
+
+    void start() {
+        workers().forEach(Worker::start);
+        callbackWatch.start();
+    }
+
+    /** Runs the code of a failover once, so that the first real one is fast. */
+    void rehearse() {
+        rehearsing.startOnce();
+    }
+
+    /** Ends the threads one after another, each after all tasks that were posted to it. */
+    void end() {
+        rehearsing.end(STOP_MILLIS);
+        for (Worker worker : workers()) {
+            worker.end();
+            worker.join(STOP_MILLIS);
+        }
+        callbackWatch.end();
+    }
+
+    /** Ends all threads without running their remaining tasks. For tests. */
+    void kill() {
+        callbackWatch.end();
+        rehearsing.end(STOP_MILLIS);
+        workers().forEach(Worker::kill);
+    }
+
+    /** Waits for the end of the threads after {@link #kill}. */
+    void join() {
+        workers().forEach(worker -> worker.join(STOP_MILLIS));
+    }
+}

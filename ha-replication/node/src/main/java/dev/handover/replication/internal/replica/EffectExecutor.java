@@ -1,0 +1,176 @@
+package dev.handover.replication.internal.replica;
+
+import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.internal.disk.DiskWriter;
+import dev.handover.replication.internal.disk.LogWrites;
+import dev.handover.replication.internal.requests.MemberChanges;
+import dev.handover.replication.internal.requests.Requests;
+import dev.handover.replication.internal.requests.Transfers;
+import dev.handover.replication.internal.state.GroupApplier;
+import dev.handover.replication.internal.status.StandingNews;
+import dev.handover.replication.internal.status.StatusBoard;
+import dev.handover.replication.internal.store.ConfigurationStoreClient;
+import dev.handover.replication.internal.transfer.SnapshotExchange;
+import dev.handover.replication.internal.values.Standing;
+import dev.handover.GroupId;
+import dev.handover.NodeId;
+import dev.handover.event.HaEvent;
+import dev.handover.replication.protocol.Effect;
+import dev.handover.replication.protocol.ReplicaProtocol;
+import dev.handover.replication.recovery.CommittedPosition;
+import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes the effects that the protocol core requests, by passing each to the responsible part of the replica: first
+ * those for the disk, then the others in their order. On the event loop, except where noted.
+ */
+public final class EffectExecutor {
+    private final ReplicaContext replica;
+    private final ReplicaProtocol core;
+    private final DiskWriter disk;
+    private final LogWrites logWrites;
+    private final Requests requests;
+    private final GroupApplier applied;
+    private final SnapshotExchange snapshots;
+    private final ConfigurationStoreClient storeClient;
+    private final StatusBoard board;
+    private final StandingNews news;
+    private final LeaderTerm term;
+    private final Transfers leadershipTransfers;
+    private final MemberChanges memberChanges;
+    private final ReplicaShutdown shutdown;
+
+    /** Address at which this node listens. */
+    private final String address;
+
+    private volatile @Nullable UUID lineage;
+
+    public EffectExecutor(
+            ReplicaContext replica,
+            ReplicaProtocol core,
+            Requests requests,
+            GroupApplier applied,
+            SnapshotExchange snapshots,
+            ConfigurationStoreClient storeClient,
+            StatusBoard board,
+            StandingNews news,
+            Transfers leadershipTransfers,
+            MemberChanges memberChanges,
+            ReplicaShutdown shutdown) {
+        this.replica = replica;
+        this.core = core;
+        disk = replica.node().disk();
+        logWrites = replica.logWrites();
+        this.requests = requests;
+        this.applied = applied;
+        this.snapshots = snapshots;
+        this.storeClient = storeClient;
+        this.board = board;
+        this.news = news;
+        this.leadershipTransfers = leadershipTransfers;
+        this.memberChanges = memberChanges;
+        this.shutdown = shutdown;
+        term = new LeaderTerm(replica.node(), requests, applied, snapshots);
+        lineage = replica.store().recovered().lineage();
+        InetSocketAddress own = replica.node().address();
+        address = own.getHostString() + ":" + own.getPort();
+    }
+
+    /** Returns the history to which the log belongs; null while it is unknown. Any thread. */
+    public @Nullable
+    UUID lineage() {
+        return lineage;
+    }
+
+    /** Returns the last entry that this leader has committed; null if it does not serve. */
+    public @Nullable
+    CommittedPosition committed() {
+        UUID history = lineage;
+        return !term.serves() || history == null || core.commitIndex() == 0
+                ? null
+                : new CommittedPosition(
+                        history,
+                        core.epoch(),
+                        core.commitIndex(),
+                        core.commitEpoch(),
+                        Instant.now(),
+                        address,
+                        core.heldByMembers());
+    }
+
+    public void execute(List<Effect> effects) {
+        List<Effect> forDisk = new ArrayList<>();
+        for (Effect effect : effects) {
+            if (effect instanceof Effect.Write || effect instanceof Effect.Fetch) {
+                forDisk.add(effect);
+            }
+        }
+        if (!forDisk.isEmpty()) {
+            disk.submit(logWrites, forDisk);
+        }
+        for (int i = 0; i < effects.size(); i++) {
+            if (effects.get(i) instanceof Effect.Apply) {
+                news.showFrom(effects, i + 1);
+            }
+            execute(effects.get(i));
+        }
+    }
+
+    private void execute(Effect effect) {
+        if (effect instanceof Effect.Send send) {
+            replica.send(send.to(), send.message()); // the core handles lost messages
+        } else if (requests.execute(effect)) {
+            return;
+        } else if (effect instanceof Effect.ReadConfiguration) {
+            storeClient.read();
+        } else if (effect instanceof Effect.CompareAndSet cas) {
+            storeClient.compareAndSet(cas.expectedVersion(), cas.next());
+        } else if (effect instanceof Effect.RecordBoot boot) {
+            storeClient.recordBoot(replica.self(), boot.bootCounter());
+        } else if (effect instanceof Effect.SendSnapshot send) {
+            snapshots.send(send.to(), send.atLeast());
+        } else if (effect instanceof Effect.InstallSnapshot install) {
+            replica.node().applier().run(() -> applied.install(install.position()));
+        } else if (effect instanceof Effect.WriteState state) {
+            lineage = state.lineage();
+        } else if (effect instanceof Effect.StatusChanged changed) {
+            statusChanged(changed);
+        } else if (effect instanceof Effect.TakeOver step) {
+            tookOver(step);
+        } else if (effect instanceof Effect.Transfer step) {
+            leadershipTransfers.happened(step);
+        } else if (effect instanceof Effect.MembersChanged change) {
+            memberChanges.happened(change);
+        } else if (effect instanceof Effect.Paced paced) {
+            replica.publish(new HaEvent.Paced(Instant.now(), replica.self().node(), replica.group(), paced.behind()));
+        } else if (effect instanceof Effect.Faulted faulted) {
+            shutdown.faulted(faulted.reason());
+        } else if (effect instanceof Effect.Stopped stop) {
+            shutdown.end(replica.closed(), stop.detail());
+        }
+    }
+
+    private void statusChanged(Effect.StatusChanged changed) {
+        board.indexes(core.lastIndex(), core.commitIndex());
+        Standing before = news.show(changed);
+        term.changed(changed.role(), changed.epoch());
+        requests.leaderIs(changed.leader());
+        news.tell(before, changed);
+        replica.touch();
+    }
+
+    private void tookOver(Effect.TakeOver step) {
+        GroupId group = replica.group();
+        NodeId self = replica.self().node();
+        if (step.step() == HaEvent.TakeOverStep.SUSPECTED && core.lastIndex() > core.commitIndex()) {
+            replica.node().recorder().lostAtWork(group, core.leaderHeardNanos());
+        }
+        replica.publish(new HaEvent.TakeOver(
+                Instant.now(), self, group, step.step(), step.epoch(), System.nanoTime(), step.detail()));
+    }
+}

@@ -1,0 +1,187 @@
+package dev.handover.replication.internal.requests;
+
+import dev.handover.replication.internal.context.NodeContext;
+import dev.handover.replication.internal.threads.NodeLoop;
+import dev.handover.replication.internal.threads.ProgressCounter;
+import dev.handover.Role;
+import dev.handover.replication.internal.HostedStateMachine;
+import dev.handover.replication.protocol.Effect;
+import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.ReplicaProtocol;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes events, the time and the applied index to the protocol core, and collects its effects. On the event loop,
+ * except where noted.
+ */
+public final class CoreSteps {
+    private static final long MAX_UNTOLD_BYTES = 64 << 10;
+
+    private final ReplicaProtocol core;
+    private final NodeContext node;
+    private final @Nullable HostedStateMachine hosted;
+    private List<Effect> effects = new ArrayList<>();
+    private long tickedNanos = System.nanoTime() - NodeLoop.TURN_NANOS;
+    /** Time that was last passed to the core. */
+    private long toldNanos = tickedNanos;
+
+    /** Index up to which everything is applied. Written by the applier. */
+    private volatile long appliedIndex;
+    /**
+     * Bytes that were applied since the event loop was last notified. They are limited to less than the core allows to
+     * be unapplied, because it would otherwise wait for the notification.
+     */
+    private long untoldBytes;
+
+    /**
+     * Index of the entry that is being applied. Written by the applier. It shows that a batch of slow commands is still
+     * making progress.
+     */
+    private final ProgressCounter workIndex = new ProgressCounter();
+
+    private final long maxUntoldBytes;
+    private int toldPauses;
+    /** Applied index that was last passed to the core. On the event loop. */
+    private long toldApplied;
+
+    public CoreSteps(ReplicaProtocol core, NodeContext node, @Nullable HostedStateMachine hosted) {
+        this.core = core;
+        this.node = node;
+        this.hosted = hosted;
+        toldPauses = node.pauses().pauses(System.nanoTime(), System.currentTimeMillis());
+        maxUntoldBytes = Math.min(MAX_UNTOLD_BYTES, node.options().protocol().maxUnappliedBytes() / 2);
+    }
+
+    public void step(Event event) {
+        effects.addAll(core.step(event));
+    }
+
+    /**
+     * Passes the applied index to the core, and then the event.
+     *
+     * @param event null if only the applied index is to be passed
+     * @param first whether nothing else was passed since the effects were executed
+     */
+    public void take(Event event, boolean first) {
+        if (event instanceof Event.Tick) {
+            tellApplied();
+            if (workIndex.get() > toldApplied) {
+                step(new Event.AppliesNow(workIndex.get()));
+            }
+        } else {
+            takeApplied(first);
+        }
+        step(event);
+    }
+
+    /**
+     * Steps the core with what was applied.
+     *
+     * @param first as for {@link #take}
+     */
+    public void takeApplied(boolean first) {
+        if (first) {
+            node.loop().readClock();
+            tellTime();
+        }
+        tellApplied();
+    }
+
+    private void tellApplied() {
+        long index = appliedIndex;
+        if (index != toldApplied) {
+            toldApplied = index;
+            step(new Event.Applied(index));
+        }
+    }
+
+    /**
+     * Passes commands or reads of callers to the core. The core's clock may be as old as its last event, which is hours
+     * in an idle group, so it gets the present time first (R19, R21).
+     */
+    public void ask(Event request) {
+        if (node.loop().nowNanos() != toldNanos) {
+            tellTime();
+        }
+        step(request);
+    }
+
+    /** Passes the time that the event loop has last read to the core, as a tick if the last tick was long ago. */
+    private void tellTime() {
+        noticePause();
+        toldNanos = node.loop().nowNanos();
+        if (toldNanos - tickedNanos < NodeLoop.TURN_NANOS) {
+            core.clock(toldNanos, timeMillis());
+        } else {
+            step(tickNow());
+        }
+    }
+
+    /** R25: reports a pause of the process before the core relies on what it knew before it. */
+    private void noticePause() {
+        int pauses = node.pauses().pauses(node.loop().nowNanos(), System.currentTimeMillis());
+        if (pauses != toldPauses) {
+            toldPauses = pauses;
+            step(new Event.StoodStill());
+        }
+    }
+
+    public Event.Tick tickNow() {
+        noticePause();
+        tickedNanos = node.loop().nowNanos();
+        toldNanos = tickedNanos;
+        return new Event.Tick(tickedNanos, timeMillis());
+    }
+
+    /** Returns the time for new entries. */
+    public long timeMillis() {
+        long wallMillis = node.wallClockMillis();
+        return hosted == null
+                ? wallMillis
+                : hosted.timeMillis(wallMillis, core.role() == Role.LEADER && core.lastIndex() == appliedIndex);
+    }
+
+    /** Has a leader send its commit index now, if the callers on its followers wait for their own copies. */
+    public void announceCommit() {
+        if (hosted != null) {
+            effects.addAll(core.announceCommit());
+        }
+    }
+
+    public boolean hasEffects() {
+        return !effects.isEmpty();
+    }
+
+    /** Returns the effects that the core has requested since the last call. */
+    public List<Effect> takeEffects() {
+        List<Effect> now = effects;
+        effects = new ArrayList<>();
+        return now;
+    }
+
+    /** Returns the index up to which everything is applied. Any thread. */
+    public long appliedIndex() {
+        return appliedIndex;
+    }
+
+    /**
+     * Records how far the applier has come, and how many more bytes it has applied. Returns whether the core should be
+     * notified soon. Runs on the applier thread.
+     */
+    public boolean applied(long index, long bytes, boolean isAwaited) {
+        untoldBytes += bytes;
+        appliedIndex = index;
+        if (!isAwaited && untoldBytes < maxUntoldBytes) {
+            return false;
+        }
+        untoldBytes = 0;
+        return true;
+    }
+
+    /** Records that the applier begins with this entry. Runs on the applier thread. */
+    public void appliesNow(long index) {
+        workIndex.set(index);
+    }
+}

@@ -1,0 +1,212 @@
+package dev.handover.replication.internal.requests;
+
+import dev.handover.replication.internal.calls.Origin;
+import dev.handover.replication.internal.calls.OutboxAcknowledgement;
+import dev.handover.replication.internal.calls.PayloadHolds;
+import dev.handover.replication.internal.calls.Submission;
+import dev.handover.replication.internal.state.AnswerComparison;
+import dev.handover.replication.internal.state.GroupApplier;
+import dev.handover.replication.internal.values.NodeOptions;
+import dev.handover.HandoverException;
+import dev.handover.NodeId;
+import dev.handover.archive.NewestEntries;
+import dev.handover.replication.protocol.Effect;
+import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.Proposed;
+import dev.handover.replication.protocol.ReplicaProtocol;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands and reads of callers, on this node and on others, from their arrival until their answer. On the event
+ * loop.
+ */
+public final class Requests {
+    private final Commands.Owner replica;
+    private final GroupApplier applied;
+    private final NewestEntries forArchive;
+    private final Commands commands;
+    private final PendingAnswers pendingAnswers;
+    private final Reads reads;
+    private final PayloadHolds holds = new PayloadHolds();
+    /** The commands that are being proposed, until the core's answer was executed. */
+    private final List<Proposed> batch = new ArrayList<>();
+
+    private @Nullable OutboxAcknowledgement acknowledgement;
+    private boolean ended;
+    private volatile long droppedLease;
+
+    public Requests(Commands.Owner replica, GroupApplier applied, NewestEntries forArchive) {
+        this.replica = replica;
+        this.applied = applied;
+        this.forArchive = forArchive;
+        NodeOptions options = replica.node().options();
+        commands = new Commands(replica, options);
+        pendingAnswers = new PendingAnswers(replica, commands::lostHere);
+        reads = new Reads(replica, options, replica.completions(), () -> droppedLease);
+    }
+
+    public Commands commands() {
+        return commands;
+    }
+
+    public Reads reads() {
+        return reads;
+    }
+
+    /** Accepts a command of a caller on this node. */
+    public void arrived(Submission submission) {
+        HandoverException reason = replica.endReason();
+        if (reason != null) {
+            replica.completions().end(submission, null, reason);
+        } else {
+            commands.arrived(submission);
+        }
+    }
+
+    /** Has this leader note in the log that messages of the outbox were delivered. It may be refused without notice. */
+    public void delivered(long upTo) {
+        acknowledgement = new OutboxAcknowledgement(upTo);
+    }
+
+    /** Processes a message from another node: its commands, or answers to those of this node. */
+    public void received(NodeId from, Message message, boolean leads) {
+        if (message instanceof Message.Forward forward) {
+            pendingAnswers.forwarded(from, forward, leads && !ended);
+        } else if (message instanceof Message.Replies replies && AnswerComparison.isIn(replies)) {
+            applied.comparison().received(from, replies.replies());
+        } else if (message instanceof Message.Replies replies && !ended) {
+            for (Message.Reply reply : replies.replies()) {
+                commands.reply(from, reply);
+            }
+        }
+    }
+
+    /**
+     * Proposes all waiting commands as one event.
+     *
+     * @param drains whether only those are proposed that other nodes have sent, because the site is being switched
+     */
+    public void propose(long nowNanos, boolean leads, boolean drains, DiskRoom room, CoreSteps core) {
+        batch.clear();
+        pendingAnswers.drainTo(batch);
+        if (!drains) {
+            commands.flush(nowNanos, batch);
+        }
+        if (acknowledgement != null && !drains) {
+            batch.add(acknowledgement);
+            acknowledgement = null;
+        }
+        if (!batch.isEmpty()) {
+            if (room.look(leads)) {
+                holds.proposing(batch);
+                core.ask(new Event.Propose(batch));
+            } else {
+                pendingAnswers.rejected(batch, Effect.Rejection.OVERLOADED, commands::rejected);
+            }
+        }
+    }
+
+    /** Called after the core's answer to the proposal was executed. */
+    public void proposed() {
+        batch.clear();
+    }
+
+    /** Executes an effect that concerns commands or reads; returns false for all others. */
+    public boolean execute(Effect effect) {
+        if (effect instanceof Effect.Apply apply) {
+            List<LogEntry> entries = apply.entries();
+            forArchive.add(entries);
+            @Nullable Origin @Nullable [] waiting = pendingAnswers.waitingFor(entries);
+            replica.node().applier().run(new GroupApplier.Task(applied, entries, waiting, 0));
+        } else if (effect instanceof Effect.Accepted accepted) {
+            pendingAnswers.accepted(accepted.proposals(), accepted.firstIndex(), accepted.epoch());
+            holds.accepted(accepted.proposals().size(), accepted.firstIndex(), accepted.epoch());
+        } else if (effect instanceof Effect.Rejected rejected) {
+            holds.rejected();
+            pendingAnswers.rejected(rejected.proposals(), rejected.reason(), commands::rejected);
+        } else if (effect instanceof Effect.ReadReady ready) {
+            reads.ready(ready.readId(), ready.index(), applied, replica.node().applier());
+        } else if (effect instanceof Effect.ReadLeased leased) {
+            reads.leased(leased, applied, replica.node().applier());
+        } else if (effect instanceof Effect.LeaseDropped dropped) {
+            droppedLease = dropped.term();
+        } else if (effect instanceof Effect.ReadFailed failed) {
+            reads.failed(failed.readId(), failed.reason());
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    /**
+     * Called when entries are about to be sent to another node. The result must be run when their memory is no longer
+     * needed for that; null if nothing has to be run.
+     */
+    public @Nullable
+    Runnable sending(List<LogEntry> entries) {
+        return holds.sending(entries);
+    }
+
+    /** Notes that the applier has answered these callers, on the node where their command was applied. */
+    public void answered(GroupApplier.Answers answers) {
+        answers.given().forEach(commands::answered);
+        answers.others().forEach(this::endedHere);
+    }
+
+    private void endedHere(GroupApplier.Ended end) {
+        if (end.status() == Message.Status.APPLIED) {
+            commands.opened(end.submission(), end.index());
+        } else {
+            commands.expired(end.submission());
+        }
+    }
+
+    /** Releases the memory of entries up to this one, see {@link ReplicaProtocol#settledIndex()}. */
+    public void settled(long index) {
+        holds.settled(index);
+    }
+
+    public void leaderIs(@Nullable NodeId leader) {
+        commands.leaderIs(leader);
+        reads.situationChanged();
+    }
+
+    /** Sends waiting requests immediately, because another node can now be reached. */
+    public void situationChanged() {
+        commands.situationChanged();
+        reads.situationChanged();
+    }
+
+    public void tick(long nowNanos) {
+        commands.tick(nowNanos);
+        reads.tick(nowNanos);
+    }
+
+    /** Returns whether no caller on this node waits. */
+    public boolean isEmpty() {
+        return commands.isEmpty() && reads.isEmpty();
+    }
+
+    /** Sends the answers for which other nodes wait. */
+    public void flush() {
+        pendingAnswers.flush();
+    }
+
+    /** Called when this replica no longer leads, so that its uncommitted entries may be lost. */
+    public void lost() {
+        pendingAnswers.lost();
+        holds.lost();
+    }
+
+    public void end(HandoverException reason) {
+        ended = true;
+        holds.lost();
+        pendingAnswers.lost();
+        commands.end(reason);
+        reads.end(reason);
+    }
+}

@@ -1,0 +1,668 @@
+package dev.handover.replication.internal.state;
+
+import dev.handover.replication.Command;
+import dev.handover.replication.InPlaceStateMachine;
+import dev.handover.replication.StateMachine;
+import dev.handover.replication.internal.calls.MarkedAnswer;
+import dev.handover.replication.internal.calls.Origin;
+import dev.handover.replication.internal.calls.Submission;
+import dev.handover.replication.internal.context.ReadRequest;
+import dev.handover.replication.internal.outbox.OutboxState;
+import dev.handover.replication.internal.values.Copies;
+import dev.handover.CommandRejectedException;
+import dev.handover.HandoverException;
+import dev.handover.NodeId;
+import dev.handover.event.HaEvent;
+import dev.handover.logging.Loggers;
+import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.Message.Reply;
+import dev.handover.replication.protocol.Message.Status;
+import dev.handover.replication.protocol.PayloadMemory;
+import dev.handover.replication.protocol.RebuildAdvice;
+import dev.handover.replication.protocol.RecoveredReplica;
+import dev.handover.replication.protocol.Sessions;
+import dev.handover.replication.protocol.SnapshotPosition;
+import dev.handover.replication.recovery.SkippedEntries;
+import dev.handover.replication.site.Turns;
+import dev.handover.replication.storage.SnapshotInfo;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The applied state of a group: its state machine, its sessions, and the reads that wait for them. Everything runs on
+ * the applier thread, except for the methods that say otherwise.
+ */
+public final class GroupApplier {
+    /** The replica whose state this is. */
+    public interface Owner extends LocalReads.Owner {
+        /**
+         * Notes that everything up to the index is applied, with this many bytes since the last call, and that these
+         * callers have their answers.
+         */
+        void applied(long index, long bytes, Answers answers);
+
+        /** Notes that the state machine begins with this entry. */
+        void appliesNow(long index);
+
+        void applicationFailed(String reason, Throwable cause);
+    }
+
+    private record WaitingRead(long index, ReadRequest<?> read) implements Comparable<WaitingRead> {
+        @Override
+        public int compareTo(WaitingRead other) {
+            return Long.compare(index, other.index);
+        }
+    }
+
+    /** A command of this node whose session was unknown, or the opening of a session with its index. */
+    public record Ended(Submission submission, Status status, long index) {}
+
+    /** The callers on this node that a batch has answered. Those in the first list already have their results. */
+    public record Answers(List<Submission> given, List<Ended> others) {
+        public boolean isEmpty() {
+            return given.isEmpty() && others.isEmpty();
+        }
+    }
+
+    /**
+     * A task of the event loop for the applier. Frequent tasks and those of a failover share one class, so that a
+     * failover does not load one.
+     *
+     * @param entries committed entries to be applied. Null means that this replica leads since {@code leadsSince}, or
+     *     does not lead if that is 0
+     */
+    public record Task(
+            GroupApplier applier,
+            @Nullable List<LogEntry> entries,
+            @Nullable Origin @Nullable [] waiting,
+            long leadsSince)
+            implements Runnable {
+        @Override
+        public void run() {
+            try {
+                if (entries != null) {
+                    applier.apply(entries, waiting);
+                } else {
+                    applier.leadership(leadsSince);
+                }
+            } catch (RuntimeException | Error e) {
+                applier.defect(e);
+            }
+        }
+    }
+
+    /** While many entries are applied in a row, the progress is checked after this number of entries plus one. */
+    private static final int SAY_MASK = 15;
+
+    private static final Logger LOG = Loggers.of(GroupApplier.class);
+    private static final byte[] NOTHING = {};
+    private static final long NONE = Long.MAX_VALUE;
+
+    private final Owner replica;
+    private final StateMachine stateMachine;
+    private final SnapshotTaking snapshots;
+    private final Restoring restoring;
+    private final LocalReads localReads;
+    private final AnswerComparison comparison;
+    private final GroupOutbox outbox;
+    private final String release;
+    private Sessions sessions = new Sessions();
+    private SnapshotPosition position = SnapshotPosition.NONE;
+    /** Progress while the log that existed at the start is applied again; null after that. */
+    private Restoring.@Nullable Progress catchingUp;
+
+    private final Function<LogEntry, byte[]> apply = this::apply;
+    private SkippedEntries skipped = SkippedEntries.NONE;
+    /** The first index that is not applied yet and may have to be skipped. */
+    private long nextSkipped = NONE;
+    /** The memory from which a command was last read in place, and the buffer for it. */
+    private @Nullable PayloadMemory viewed;
+
+    private @Nullable ByteBuffer view;
+    private final PriorityQueue<WaitingRead> reads = new PriorityQueue<>();
+    private @Nullable HandoverException stopped;
+    private boolean failed;
+    /** The entry on which the state machine threw an exception. */
+    private volatile @Nullable SnapshotPosition failedOn;
+
+    private long appliedBarrierEpoch;
+    private long wantedLeadership;
+    private long toldLeadership;
+
+    private volatile long appliedIndex;
+
+    public GroupApplier(Owner replica, StateMachine stateMachine) {
+        this.replica = replica;
+        this.stateMachine = stateMachine;
+        outbox = new GroupOutbox(replica.label(), stateMachine, replica.node()::wallClockMillis);
+        snapshots = new SnapshotTaking(replica, stateMachine, this);
+        restoring = new Restoring(replica, stateMachine, outbox);
+        localReads = new LocalReads(replica, this);
+        comparison = new AnswerComparison(replica, stateMachine, this::hasFailed);
+        release = stateMachine.implementationVersion();
+    }
+
+    /** Returns the state machine with which the group was joined. Any thread. */
+    public StateMachine stateMachine() {
+        return stateMachine;
+    }
+
+    /** Returns the release of the state machine; empty if it has none. Any thread. */
+    public String release() {
+        return release;
+    }
+
+    public SnapshotTaking snapshots() {
+        return snapshots;
+    }
+
+    public AnswerComparison comparison() {
+        return comparison;
+    }
+
+    public LocalReads localReads() {
+        return localReads;
+    }
+
+    public GroupOutbox outbox() {
+        return outbox;
+    }
+
+    /** Returns the position up to which everything is applied. */
+    public SnapshotPosition position() {
+        return position;
+    }
+
+    /** Returns a copy of the sessions, for a snapshot. */
+    List<Sessions.Kept> sessionsNow() {
+        return sessions.kept();
+    }
+
+    boolean hasFailed() {
+        return failed;
+    }
+
+    /** Restores the newest snapshot. This is the first task, and the progress of the following entries is logged. */
+    public void start(RecoveredReplica recovered) {
+        OutboxState.appliesHere();
+        SnapshotPosition newest = recovered.snapshot();
+        if (!newest.isNone()) {
+            restoreOrFail(() -> restoring.atStart(newest, this::begin, this::applyAgain), newest);
+        }
+        if (recovered.lastIndex() > newest.index()) {
+            catchingUp = new Restoring.Progress(
+                    replica.label() + " applies the log again: index", newest.index(), recovered.lastIndex());
+        }
+        if (!failed) {
+            replica.applied(appliedIndex, 0, new Answers(List.of(), List.of()));
+        }
+    }
+
+    /** Replaces the state by a snapshot that was received from the leader. */
+    public void install(SnapshotPosition installed) {
+        if (failed || stopped != null) {
+            return;
+        }
+        restoreOrFail(
+                () -> {
+                    SnapshotInfo info = restoring.find(installed);
+                    begin(restoring.restore(info, true), installed);
+                    replica.tellSnapshot(HaEvent.SnapshotStep.INSTALLED, installed.index(), info.bytes(), "");
+                },
+                installed);
+        if (!failed) {
+            replica.applied(installed.index(), 0, new Answers(List.of(), List.of()));
+            answerReads();
+        }
+    }
+
+    private interface Restore {
+        void run() throws IOException;
+    }
+
+    private void restoreOrFail(Restore restore, SnapshotPosition at) {
+        try {
+            restore.run();
+        } catch (Throwable e) {
+            failed = true;
+            replica.applicationFailed(
+                    "the state cannot be restored from the snapshot at index " + at.index() + ": " + e
+                            + ". If the state machine is at fault, such as a new release that cannot read what the old one wrote,"
+                            + " correct it and restart the process. If the snapshot is damaged: "
+                            + RebuildAdvice.of(replica.standing().configuration(), replica.self()),
+                    e);
+        }
+    }
+
+    private void begin(Sessions restored, SnapshotPosition at) {
+        sessions = restored;
+        comparison.begin(at.index());
+        position = at;
+        appliedIndex = at.index();
+        snapshots.restored(at.index());
+        checkSkipped();
+    }
+
+    /**
+     * Sets the entries that an operator has had the group skip. Called before the first configuration is known, and
+     * after every change of the entries. Any thread.
+     */
+    public void skip(SkippedEntries entries) {
+        replica.node().applier().run(() -> {
+            if (failed || stopped != null || entries.isOlderThan(skipped)) {
+                return;
+            }
+            skipped = entries;
+            try {
+                checkSkipped();
+            } catch (IllegalStateException e) {
+                failed = true;
+                replica.applicationFailed(String.valueOf(e.getMessage()), e);
+            }
+        });
+    }
+
+    /**
+     * Throws an exception if this state has applied an entry that the other replicas skip, because it then differs from
+     * theirs. An entry from before a change of sites does not count: a take-over may have lost it.
+     */
+    private void checkSkipped() {
+        nextSkipped = NONE;
+        for (Map.Entry<Long, Long> entry : skipped.epochsByIndex().entrySet()) {
+            long index = entry.getKey();
+            if (index > position.index()) {
+                nextSkipped = index;
+                return;
+            } else if (!sessions.hasSkipped(index, entry.getValue())
+                    && Turns.of(position.epoch()) <= Turns.of(entry.getValue())) {
+                throw new IllegalStateException("this replica has applied the entry at index " + index + " of epoch "
+                        + entry.getValue()
+                        + ", which an operator has had the group skip: its state is not that of the others. "
+                        + RebuildAdvice.of(replica.standing().configuration(), replica.self())
+                        + ". First see that another replica runs without this fault (ha-admin status): if all have"
+                        + " applied the entry, keep all data directories");
+            }
+        }
+    }
+
+    private byte @Nullable [] take(LogEntry entry) {
+        return entry.index() < nextSkipped ? process(entry) : takeOrSkip(entry);
+    }
+
+    private byte @Nullable [] process(LogEntry entry) {
+        byte[] result = sessions.apply(entry, apply);
+        outbox.applied(entry);
+        return result;
+    }
+
+    private byte @Nullable [] takeOrSkip(LogEntry entry) {
+        Long following = skipped.epochsByIndex().higherKey(entry.index());
+        nextSkipped = following == null ? NONE : following;
+        if (!skipped.contains(entry.index(), entry.epoch())) {
+            return process(entry);
+        }
+        replica.publish(new HaEvent.EntrySkipped(
+                Instant.now(), replica.self().node(), replica.group(), entry.index(), entry.epoch()));
+        return sessions.skip(
+                entry,
+                MarkedAnswer.of(new CommandRejectedException("the command at index " + entry.index() + " of epoch "
+                        + entry.epoch() + " was not applied: an operator has had the group skip it")));
+    }
+
+    /** Returns the entry on which the state machine threw an exception; null if there is none. Any thread. */
+    public @Nullable
+    SnapshotPosition failedOn() {
+        return failedOn;
+    }
+
+    /** Records the new leader for the list of failovers. Errors must not affect the group. */
+    private void record(LogEntry barrier) {
+        if (Turns.of(barrier.epoch()) != Turns.of(replica.standing().epoch())) {
+            return; // the other site has recorded its own failovers
+        }
+        try {
+            replica.node()
+                    .recorder()
+                    .led(
+                            replica.group(),
+                            barrier.epoch(),
+                            barrier.index(),
+                            barrier.timestamp(),
+                            barrier.payload(),
+                            appliedIndex);
+        } catch (RuntimeException | Error e) {
+            LOG.warn("{} epoch {} cannot be recorded as a failover", replica.label(), barrier.epoch(), e);
+        }
+    }
+
+    private void applyAgain(LogEntry entry) {
+        take(entry);
+        if (entry.kind() == LogEntry.Kind.BARRIER) {
+            record(entry);
+        }
+        position = new SnapshotPosition(entry.index(), entry.epoch(), entry.timestamp());
+        appliedIndex = entry.index();
+    }
+
+    /** Returns the index up to which everything is applied. Any thread. */
+    public long appliedIndex() {
+        return appliedIndex;
+    }
+
+    /** Applies committed entries and answers the callers that wait for them. */
+    void apply(List<LogEntry> entries, @Nullable Origin @Nullable [] waiting) {
+        if (failed || stopped != null) {
+            return;
+        }
+        int callers = waiting == null ? 0 : waiting.length;
+        Answers answers = new Answers(new ArrayList<>(callers), new ArrayList<>());
+        List<byte[]> results = new ArrayList<>(callers); // results of the commands in answers.given
+        Map<NodeId, List<Reply>> replies = new LinkedHashMap<>();
+        LogEntry last = null;
+        long bytes = 0;
+        for (int i = 0; i < entries.size(); i++) {
+            LogEntry entry = entries.get(i);
+            replica.appliesNow(entry.index());
+            byte @Nullable [] result;
+            try {
+                result = take(entry);
+            } catch (Throwable e) { // after any exception, the state may differ from that of the other replicas
+                failOn(entry, e);
+                break;
+            }
+            last = entry;
+            bytes += entry.size();
+            if ((i & SAY_MASK) == SAY_MASK) {
+                sayHowFar(entry.index());
+            }
+            if (entry.kind() == LogEntry.Kind.BARRIER) {
+                record(entry);
+                appliedBarrierEpoch = entry.epoch();
+            }
+            Origin origin = waiting == null ? null : waiting[i];
+            if (origin instanceof Submission submission) {
+                addAnswer(submission, entry, result, answers, results);
+            } else if (origin instanceof Origin.Forwarded forwarded) {
+                if (stateMachine instanceof NoStateMachine && entry.kind() == LogEntry.Kind.COMMAND) {
+                    failWithoutStateMachine(forwarded.node(), entry);
+                    break;
+                }
+                addReply(forwarded, entry, result, replies);
+            }
+        }
+        if (last != null) {
+            position = new SnapshotPosition(last.index(), last.epoch(), last.timestamp());
+            appliedIndex = last.index();
+        }
+        boolean isWhole = !failed;
+        send(replies);
+        give(answers, results, bytes, isWhole);
+        tellLeadership();
+        answerReads();
+        if (isWhole) {
+            sayHowFar(appliedIndex);
+            snapshots.applied(bytes);
+            comparison.applied();
+        }
+    }
+
+    /** Stops applying, because the state machine threw an exception on this entry. */
+    private void failOn(LogEntry entry, Throwable e) {
+        failed = true;
+        failedOn = new SnapshotPosition(entry.index(), entry.epoch(), entry.timestamp());
+        replica.applicationFailed(
+                "the state machine threw " + e + " on the entry at index " + entry.index() + " of epoch "
+                        + entry.epoch() + ". This replica's state is no longer known to be that of the others;"
+                        + " correct the state machine and restart the process: the log is applied again, from the "
+                        + "newest snapshot on."
+                        + " A command that cannot be carried out is refused with a CommandRejectedException, "
+                        + "which stops nothing."
+                        + " If every replica stops at this entry and the state machine cannot be corrected soon, "
+                        + "have the group skip it:"
+                        + " ha-admin log skip --group " + replica.group() + " --index " + entry.index()
+                        + " " + replica.node().store().option(),
+                e);
+    }
+
+    /** Stops instead of giving an empty answer. The caller repeats the command, and the next leader answers it. */
+    private void failWithoutStateMachine(NodeId sender, LogEntry entry) {
+        failed = true;
+        String reason = NoStateMachine.cannotAnswer(replica.group(), sender, entry.index());
+        replica.applicationFailed(reason, new IllegalStateException(reason));
+    }
+
+    /** Adds the answer for a caller on this node. */
+    private static void addAnswer(
+            Submission submission,
+            LogEntry entry,
+            byte @Nullable [] result,
+            Answers answers,
+            List<byte[]> resultsOfGiven) {
+        if (result != null && entry.kind() == LogEntry.Kind.COMMAND) {
+            answers.given.add(submission);
+            resultsOfGiven.add(result);
+        } else {
+            answers.others.add(new Ended(submission, statusOf(result), entry.index()));
+        }
+    }
+
+    /** Encodes the id of a session as the result of the command that opened it. */
+    public static byte[] resultOfOpening(long sessionId) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(sessionId).array();
+    }
+
+    /** Adds the answer for a caller on another node. */
+    private static void addReply(
+            Origin.Forwarded forwarded, LogEntry entry, byte @Nullable [] result, Map<NodeId, List<Reply>> replies) {
+        byte[] told = entry.kind() == LogEntry.Kind.OPEN_SESSION
+                ? resultOfOpening(entry.index())
+                : result == null ? NOTHING : result;
+        List<Reply> ofNode = replies.get(forwarded.node());
+        if (ofNode == null) {
+            ofNode = new ArrayList<>();
+            replies.put(forwarded.node(), ofNode);
+        }
+        ofNode.add(reply(forwarded, statusOf(result), told, entry.index()));
+    }
+
+    private void send(Map<NodeId, List<Reply>> replies) {
+        for (Map.Entry<NodeId, List<Reply>> ofNode : replies.entrySet()) {
+            replica.reply(ofNode.getKey(), ofNode.getValue());
+        }
+    }
+
+    /**
+     * Calls the callbacks of callers on this node, and notifies the event loop unless the state machine has failed.
+     * Callbacks may take long, so the event loop is notified first if a session was opened. Otherwise, it is notified
+     * last, together with the commands that callbacks submit.
+     */
+    private void give(Answers answers, List<byte[]> results, long bytes, boolean isWhole) {
+        boolean notifyFirst = !answers.others.isEmpty();
+        if (isWhole && notifyFirst) {
+            replica.applied(appliedIndex, bytes, answers);
+        }
+        replica.node().applier().give(answers.given, results, appliedIndex);
+        if (isWhole && !notifyFirst) {
+            replica.applied(appliedIndex, bytes, answers);
+        }
+    }
+
+    private static Reply reply(Origin.Forwarded to, Status status, byte[] told, long index) {
+        if (MarkedAnswer.isMarked(told) && !MarkedAnswer.isUnderstoodBy(to.tag())) {
+            return MarkedAnswer.rejection(told) == null
+                    ? new Reply(to.tag(), status, MarkedAnswer.answer(told), index)
+                    : new Reply(to.tag(), Status.OVERLOADED, NOTHING); // older releases know no other answer for this
+        }
+        return new Reply(to.tag(), status, told, index);
+    }
+
+    private static Status statusOf(byte @Nullable [] result) {
+        return result == null ? Status.SESSION_EXPIRED : Status.APPLIED;
+    }
+
+    private void sayHowFar(long index) {
+        Restoring.Progress progress = catchingUp;
+        if (progress != null) {
+            if (index >= progress.target()) {
+                catchingUp = null;
+            } else {
+                progress.at(index);
+            }
+        }
+    }
+
+    /**
+     * Applies a command to the state machine. A rejection is returned as an answer; all other exceptions are thrown.
+     */
+    private byte[] apply(LogEntry entry) {
+        comparison.before(entry.index());
+        outbox.applies(entry);
+        byte[] result;
+        try {
+            result = stateMachine instanceof InPlaceStateMachine inPlace
+                    ? inPlace.apply(entry.index(), entry.epoch(), entry.timestamp(), view(entry))
+                    : stateMachine.apply(
+                            new Command(entry.index(), entry.epoch(), entry.timestamp(), Copies.payloadOf(entry)));
+        } catch (CommandRejectedException rejection) {
+            comparison.rejected();
+            outbox.takeBack();
+            return MarkedAnswer.of(rejection);
+        } finally {
+            replica.node().applier().step();
+        }
+        if (result == null) { // possible: applications need not check for null
+            throw new IllegalStateException("StateMachine.apply returned null; return an empty array for nothing");
+        }
+        comparison.answered(result);
+        outbox.keep(comparison);
+        byte[] own = Copies.of(result); // kept for repeated commands, while the state machine may reuse its array
+        return MarkedAnswer.of(own);
+    }
+
+    /** Returns the payload as a read-only buffer, from position to limit. It is valid until the next call. */
+    private ByteBuffer view(LogEntry entry) {
+        PayloadMemory memory = entry.memory();
+        if (memory == null) {
+            return ByteBuffer.wrap(entry.payload()).asReadOnlyBuffer();
+        }
+        byte[] array = memory.bytes(); // throws an exception if the memory was released
+        ByteBuffer whole = view;
+        if (whole == null || viewed != memory) {
+            whole = ByteBuffer.wrap(array).asReadOnlyBuffer();
+            view = whole;
+            viewed = memory;
+        }
+        int begin = entry.payloadOffset();
+        return whole.clear()
+                .order(ByteOrder.BIG_ENDIAN)
+                .limit(begin + entry.payloadLength())
+                .position(begin);
+    }
+
+    /**
+     * Notifies the state machine of a change of the leadership.
+     *
+     * @param epoch the epoch since which this replica leads, and whose first entry is committed; 0 if it does not lead
+     */
+    void leadership(long epoch) {
+        if (epoch != wantedLeadership && toldLeadership != 0) {
+            long before = toldLeadership;
+            toldLeadership = 0;
+            outbox.leads(false);
+            tell(false, before);
+        }
+        wantedLeadership = epoch;
+        tellLeadership();
+    }
+
+    private void tellLeadership() {
+        long epoch = wantedLeadership;
+        if (epoch != 0 && toldLeadership != epoch && appliedBarrierEpoch >= epoch) {
+            toldLeadership = epoch;
+            tell(true, epoch);
+            outbox.leads(!failed);
+        }
+    }
+
+    private void tell(boolean leads, long epoch) {
+        if (failed) {
+            return;
+        }
+        try {
+            if (leads) {
+                stateMachine.onLeader(epoch);
+            } else {
+                stateMachine.onFollower(epoch);
+            }
+        } catch (Throwable e) {
+            failed = true;
+            replica.applicationFailed(
+                    "StateMachine." + (leads ? "onLeader" : "onFollower") + "(" + epoch + ") threw " + e
+                            + " after index " + appliedIndex + ". Correct the state machine and restart the process",
+                    e);
+        }
+    }
+
+    /**
+     * Stops applying after an error in this class. Entries may have been left out, and later ones must not be applied.
+     */
+    private void defect(Throwable e) {
+        failed = true;
+        replica.applicationFailed(
+                "applying failed after index " + appliedIndex + " with " + e
+                        + ". This replica's state is no longer known to be that of the others; restart the process",
+                e);
+    }
+
+    /** Answers the read as soon as everything up to the index is applied. */
+    public void read(long index, ReadRequest<?> read) {
+        if (stopped != null) {
+            read.fail(stopped);
+        } else if (index <= appliedIndex && !failed) {
+            read.answer();
+        } else {
+            reads.add(new WaitingRead(index, read));
+        }
+    }
+
+    private void answerReads() {
+        while (!failed && !reads.isEmpty() && reads.peek().index <= appliedIndex) {
+            reads.remove().read.answer();
+        }
+        localReads.applied();
+    }
+
+    /** Returns why nothing is applied or answered any longer; null while it is. */
+    @Nullable
+    HandoverException stopped() {
+        return stopped;
+    }
+
+    /** Removes waiting reads that were answered otherwise. */
+    void forgetAnswered() {
+        reads.removeIf(waiting -> waiting.read.future.isDone());
+    }
+
+    /** Stops applying and answering. */
+    public void stop(HandoverException reason) {
+        leadership(0);
+        stopped = reason;
+        outbox.end();
+        snapshots.stop();
+        for (WaitingRead waiting : reads) {
+            waiting.read.fail(reason);
+        }
+        reads.clear();
+        localReads.stop(reason);
+    }
+}

@@ -1,0 +1,75 @@
+package dev.handover.replication.internal.state;
+
+import dev.handover.replication.internal.calls.Applier;
+import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.internal.threads.Answer;
+import dev.handover.HandoverException;
+import dev.handover.timing.Timers;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A caller's request for a snapshot, until it is answered. The applier refuses it if application code blocks the
+ * applier thread until the deadline. This is the command timeout at first. When the snapshot has begun, which may take
+ * long, it is {@link SnapshotTaking#PATIENCE} times as much.
+ */
+public final class SnapshotQuestion implements Applier.Question {
+    private final ReplicaContext replica;
+    private final SnapshotTaking snapshots;
+    private final CompletableFuture<Long> future;
+    private volatile long deadlineNanos;
+
+    private SnapshotQuestion(ReplicaContext replica, SnapshotTaking snapshots) {
+        this.replica = replica;
+        this.snapshots = snapshots;
+        future = new Answer<>(replica.node().applier());
+        deadlineNanos = System.nanoTime() + timeoutNanos();
+    }
+
+    /** Requests a snapshot of everything that is applied now. Any thread. */
+    public static CompletableFuture<Long> ask(ReplicaContext replica, SnapshotTaking snapshots) {
+        HandoverException ended = replica.endReason();
+        if (ended != null) {
+            return Answer.failed(replica.node().applier(), ended);
+        }
+        SnapshotQuestion question = new SnapshotQuestion(replica, snapshots);
+        replica.node().applier().ask(question, question::begin);
+        return question.future;
+    }
+
+    private long timeoutNanos() {
+        return replica.node().options().commandTimeout().toNanos();
+    }
+
+    private void begin() {
+        deadlineNanos = System.nanoTime() + SnapshotTaking.PATIENCE * timeoutNanos();
+        replica.node().applier().keepWaiting(this);
+        snapshots.ask(future);
+        lookAgain();
+    }
+
+    /** Checks the progress regularly on the applier thread, because the thread that writes snapshots may be blocked. */
+    private void lookAgain() {
+        if (!future.isDone()) {
+            Timers.SHARED.after(timeoutNanos(), TimeUnit.NANOSECONDS, () -> {
+                replica.node().applier().run(snapshots::look);
+                lookAgain();
+            });
+        }
+    }
+
+    @Override
+    public long deadlineNanos() {
+        return deadlineNanos;
+    }
+
+    @Override
+    public boolean isOver() {
+        return future.isDone();
+    }
+
+    @Override
+    public void fail(RuntimeException reason) {
+        future.completeExceptionally(reason);
+    }
+}

@@ -1,0 +1,76 @@
+package dev.handover.replication.internal.status;
+
+import dev.handover.Redundancy;
+import dev.handover.logging.Loggers;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.event.Level;
+
+/**
+ * Logs the redundancy of a group. A lost copy is a warning at once. Copies that are still being added, as at every
+ * start, are a warning only if that takes long. On the event loop.
+ */
+final class RedundancyLog {
+    private static final Logger LOG = Loggers.of("dev.handover.replication");
+    private static final long PATIENCE_SECONDS = 30;
+
+    private final String label;
+    private final Executor writer;
+    private @Nullable Redundancy last;
+    private String reason = "";
+    private long sinceNanos;
+    private boolean warned;
+
+    /** @param writer writes the lines, so that a slow appender does not delay a failover */
+    RedundancyLog(String label, Executor writer) {
+        this.label = label;
+        this.writer = writer;
+    }
+
+    /** Logs a change. */
+    void changed(Redundancy now, String why, long nowNanos) {
+        Redundancy before = last;
+        boolean lost = before != null && !now.inSync().containsAll(before.inSync());
+        if (before == null || isFull(before)) {
+            sinceNanos = nowNanos;
+        }
+        last = now;
+        reason = why;
+        warned = !isFull(now) && (warned || lost);
+        write(now, why);
+    }
+
+    /**
+     * Logs a warning, once, if the redundancy has not become full in time.
+     *
+     * @param now null if the group has none, as on a site that follows
+     */
+    void look(@Nullable Redundancy now, long nowNanos) {
+        if (now == null) {
+            last = null;
+            warned = false;
+        } else if (!warned && !isFull(now) && nowNanos - sinceNanos >= TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS)) {
+            warned = true;
+            write(now, "not full after " + PATIENCE_SECONDS + " s; " + reason);
+        }
+    }
+
+    private static boolean isFull(Redundancy redundancy) {
+        return redundancy.level() == Redundancy.Level.FULL;
+    }
+
+    private void write(Redundancy now, String why) {
+        Level level = warned ? Level.WARN : Level.INFO;
+        writer.execute(() -> LOG.atLevel(level)
+                .log(
+                        "{} redundancy {}: in sync {}, missing {}, minInSync {} ({})",
+                        label,
+                        now.level(),
+                        now.inSync(),
+                        now.missing(),
+                        now.minInSync(),
+                        why));
+    }
+}

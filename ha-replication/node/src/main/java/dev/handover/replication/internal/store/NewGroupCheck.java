@@ -1,0 +1,184 @@
+package dev.handover.replication.internal.store;
+
+import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.internal.history.SiteStart;
+import dev.handover.NodeId;
+import dev.handover.archive.Archiver;
+import dev.handover.coordination.ConfigurationStore;
+import dev.handover.coordination.VersionedConfiguration;
+import dev.handover.io.IoErrors;
+import dev.handover.logging.Loggers;
+import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.RecoveredReplica;
+import dev.handover.replication.recovery.GroupRemoval;
+import dev.handover.timing.Timers;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.event.Level;
+
+/**
+ * Checks the other nodes and the archive before a replica creates its group (R12). If one of them has a history of the
+ * group, the configuration store's data was lost, and an empty group must not replace it unless an operator wants that.
+ * While they do not answer, this is unknown, and the group waits. Any thread.
+ */
+final class NewGroupCheck {
+    private static final Logger LOG = Loggers.of("dev.handover.replication");
+
+    private static final long PAUSE_MILLIS = 1_000;
+    private static final int QUIET_ATTEMPTS = 5;
+
+    private final ReplicaContext replica;
+    private final ConfigurationStore store;
+    private final AtomicInteger quietAttempts = new AtomicInteger(QUIET_ATTEMPTS);
+    private volatile String waitsFor = "";
+    private volatile String logged = "";
+
+    NewGroupCheck(ReplicaContext replica, ConfigurationStore store) {
+        this.replica = replica;
+        this.store = store;
+    }
+
+    /** Returns why the group does not begin yet; empty if it need not wait. */
+    String waitsFor() {
+        SiteStart site = replica.node().siteStart();
+        return site == null || site.waitsFor(replica.group()).isEmpty() ? waitsFor : site.waitsFor(replica.group());
+    }
+
+    /**
+     * Completes with the stored configuration. Fails if there is none and the group must not begin now.
+     *
+     * @param found the group's configuration in the store, if there is one
+     */
+    CompletableFuture<Optional<VersionedConfiguration>> before(Optional<VersionedConfiguration> found) {
+        SiteStart site = replica.node().siteStart();
+        if (site != null && found.isEmpty() && replica.store().recovered().lineage() == null) {
+            return site.founding(replica.group()).thenCompose(this::unlessItExists);
+        } else if (site != null) {
+            site.founded(replica.group());
+        }
+        return unlessItExists(found);
+    }
+
+    private CompletableFuture<Optional<VersionedConfiguration>> unlessItExists(Optional<VersionedConfiguration> found) {
+        RecoveredReplica log = replica.store().recovered();
+        boolean founds = found.isEmpty()
+                && log.lineage() == null
+                && log.lastIndex() == 0
+                && !replica.node().options().protocol().learner();
+        if (!founds) {
+            waitsFor = "";
+            return CompletableFuture.completedFuture(found);
+        }
+        return replica.node()
+                .histories()
+                .holders(replica.group())
+                .thenCompose(holders -> holders.isEmpty() ? unlessArchived(found) : unlessHeld(holders));
+    }
+
+    private CompletableFuture<Optional<VersionedConfiguration>> unlessHeld(SortedSet<NodeId> holders) {
+        return store.read(replica.group()).thenCompose(again -> {
+            if (again.isPresent()) { // one of them has created it meanwhile
+                waitsFor = "";
+                return CompletableFuture.completedFuture(again);
+            }
+            return GroupRemoval.wasCarriedOut(store, replica.group())
+                    .thenCompose(wanted -> wanted ? unlessArchived(again) : waitForNodes(holders));
+        });
+    }
+
+    /** Nodes that start together need a moment to connect, so the first attempts are no warning. */
+    private <T> CompletableFuture<T> waitForNodes(SortedSet<NodeId> holders) {
+        boolean early = quietAttempts.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
+        return waitFor(heldBy(holders), null, early ? Level.DEBUG : Level.WARN);
+    }
+
+    private String heldBy(SortedSet<NodeId> holders) {
+        return "the configuration store has no group " + replica.group() + ", but the nodes " + holders
+                + " have a history of it, or have joined it and do not answer. An empty group does not begin beside"
+                + " them. If the store has lost its data, stop all nodes and see docs/recovery.md. To start without"
+                + " that history, stop these nodes";
+    }
+
+    private CompletableFuture<Optional<VersionedConfiguration>> unlessArchived(Optional<VersionedConfiguration> found) {
+        Archiver archiver = replica.node().archiver();
+        if (archiver == null) {
+            waitsFor = "";
+            return CompletableFuture.completedFuture(found);
+        }
+        if (waitsFor.isEmpty()) {
+            waitsFor = "the archive is being asked whether it has a history of group " + replica.group();
+        }
+        return archiver.restorable(replica.group())
+                .handle((archived, failure) -> failure == null ? answered(archived) : unanswered(failure))
+                .thenCompose(answer -> answer)
+                .thenCompose(archived -> archived.isEmpty()
+                        ? CompletableFuture.completedFuture(found)
+                        : store.read(replica.group()) // another node may have created it meanwhile
+                                .thenCompose(again -> again.isPresent()
+                                        ? CompletableFuture.completedFuture(again)
+                                        : unlessWanted(archived)));
+    }
+
+    private CompletableFuture<String> answered(String archived) {
+        waitsFor = "";
+        return CompletableFuture.completedFuture(archived);
+    }
+
+    private CompletableFuture<String> unanswered(Throwable failure) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        String reason = cause instanceof IOException known ? IoErrors.reason(known) : cause.toString();
+        String waits = "the configuration store has no group " + replica.group()
+                + ", and it does not begin before the archive has said that it has no history of it, either: " + reason;
+        return waitFor(waits, cause, Level.WARN);
+    }
+
+    /** Fails after a pause, because the core immediately repeats its request. */
+    private <T> CompletableFuture<T> waitFor(String waits, @Nullable Throwable cause, Level level) {
+        waitsFor = waits;
+        if (!(level + waits).equals(logged)) { // each problem is logged once at each level
+            logged = level + waits;
+            LOG.atLevel(level).log("{} {}", replica.label(), waits);
+        }
+        CompletableFuture<T> unknown = new CompletableFuture<>();
+        Timers.SHARED.after(
+                PAUSE_MILLIS,
+                TimeUnit.MILLISECONDS,
+                () -> unknown.completeExceptionally(new IOException(waits, cause)));
+        return unknown;
+    }
+
+    private CompletableFuture<Optional<VersionedConfiguration>> unlessWanted(String archived) {
+        return GroupRemoval.wasCarriedOut(store, replica.group()).thenApply(wanted -> {
+            if (!wanted) {
+                String refusal = refusal(archived);
+                replica.post(new Event.DataLost(refusal));
+                throw new CompletionException(new IOException(refusal));
+            }
+            return Optional.empty();
+        });
+    }
+
+    private String refusal(String archived) {
+        String option = store.description().option();
+        return "The configuration store has no group " + replica.group() + ", but the archive has its history: "
+                + archived + ". An empty group does not take its place by itself. To restore it, stop all nodes of the"
+                + " group and run 'ha-admin archive restore --store "
+                + replica.node().archiver() + " --group "
+                + replica.group() + " --node " + replica.self().node() + " --to "
+                + replica.node().directoryOf(replica.group()).getParent()
+                + " " + option + "'. To start empty without these data, run 'ha-admin group forget " + replica.group()
+                + " " + option + "', and start the nodes again. If another cluster archives there, give this one an"
+                + " archive of its own"
+                + (store.voterStatus().isPresent()
+                        ? ". Both commands need the voters: run a witness in place of each stopped one (docs/voters.md)"
+                        : "");
+    }
+}

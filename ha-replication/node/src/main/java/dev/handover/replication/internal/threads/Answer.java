@@ -1,0 +1,64 @@
+package dev.handover.replication.internal.threads;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * A future for the application. Waiting for it, or for a stage of it, on the thread that would complete it fails at
+ * once instead of blocking the node.
+ */
+public class Answer<T> extends CompletableFuture<T> {
+    /** The object that completes futures, on its own threads. */
+    public interface Source {
+        /**
+         * Returns if the calling thread may wait for an answer.
+         *
+         * @throws IllegalStateException if the calling thread is one that completes answers
+         */
+        void checkMayWait();
+    }
+
+    private final Source source;
+
+    public Answer(Source source) {
+        this.source = source;
+    }
+
+    /** Returns a future that has already failed. */
+    public static <T> Answer<T> failed(Source source, Throwable reason) {
+        Answer<T> answer = new Answer<>(source);
+        answer.completeExceptionally(reason);
+        return answer;
+    }
+
+    @Override
+    public <U> CompletableFuture<U> newIncompleteFuture() {
+        return new Answer<>(source);
+    }
+
+    @Override
+    public T join() {
+        if (!isDone()) {
+            source.checkMayWait();
+        }
+        return super.join();
+    }
+
+    @Override
+    public T get() throws InterruptedException, ExecutionException {
+        if (!isDone()) {
+            source.checkMayWait();
+        }
+        return super.get();
+    }
+
+    @Override
+    public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+        if (timeout > 0 && !isDone()) {
+            source.checkMayWait();
+        }
+        return super.get(timeout, unit);
+    }
+}

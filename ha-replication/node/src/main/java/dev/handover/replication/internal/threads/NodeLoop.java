@@ -1,0 +1,314 @@
+package dev.handover.replication.internal.threads;
+
+import dev.handover.GroupId;
+import dev.handover.NodeId;
+import dev.handover.replication.protocol.Beats;
+import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.ProtocolOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The event loop, which runs the protocol cores of all groups of a node. One thread at a time runs it: its own, or one
+ * that helps. It takes all waiting tasks at once; then each group with new input acts once. Quiescent groups get no
+ * ticks. The heartbeats for all of them together are sent and monitored here (R21).
+ */
+public final class NodeLoop extends Worker {
+    /** The replica of one group, as the event loop uses it. All methods are called on the event loop. */
+    public interface Member {
+        /** Called when nodes were registered or have disappeared from the registered ones. */
+        void nodesChanged();
+
+        void connected(NodeId peer);
+
+        void disconnected(NodeId peer, String reason);
+
+        void step(Event event);
+
+        /** Has {@link #flush} called after all waiting tasks were run. */
+        void touch();
+
+        void tick();
+
+        boolean isTicked();
+
+        void ticked(boolean value);
+
+        /** Returns whether the group is idle and needs no ticks until something happens (R21). */
+        boolean rests();
+
+        /** Proposes waiting commands, requests reads, and executes effects. Called after all waiting tasks were run. */
+        void flush();
+
+        /** Tells the node's heartbeats which heartbeats of this group they replace while it is idle. */
+        void tell(Beats beats);
+
+        /** Limits the bytes of entries that are kept in memory. */
+        void keepInMemory(long bytes);
+
+        boolean send(NodeId to, Message message);
+
+        /** Stops immediately, regardless of what is in progress. */
+        void end(String why);
+    }
+
+    /** Called on the event loop five times a second, or less often while the node has nothing to do. */
+    public interface Observer {
+        /**
+         * Takes what the event loop has noticed since the last call.
+         *
+         * @param pausedNanos time by which ticks were late, without short delays
+         * @param active whether any group is not idle
+         */
+        void look(long pausedNanos, boolean active);
+    }
+
+    /** Interval at which the {@link Observer} is called. */
+    public static final long OBSERVE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** A tick that is later than this shows a pause. Shorter delays are usual on a busy machine. */
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** Maximal interval between the ticks of an active replica, while the event loop runs. */
+    public static final long TURN_NANOS = TickRotation.ROUNDS * TICK_NANOS;
+    /** Bytes that each active group may keep in memory, regardless of the number of groups. */
+    private static final long LEAST_TAIL_BYTES = 64 << 10;
+
+    private final Function<GroupId, @Nullable Member> byGroup;
+    /** Runs a task on the transport's thread; returns false if that is not possible. */
+    private final Predicate<Runnable> sender;
+
+    private final Runnable borrowed = this::borrowed;
+    /** Whether the transport's thread was asked to run tasks and has not begun. */
+    private final AtomicBoolean borrowing = new AtomicBoolean();
+
+    private final Beats beats;
+    /** Bytes of entries that all active groups together keep in memory. */
+    private final long tailBytes;
+
+    private final long lookNanos;
+    private final long patienceNanos;
+    private final List<Member> replicas = new ArrayList<>();
+    /** Replicas that are not idle. */
+    private final List<Member> ticked = new ArrayList<>();
+
+    private final TickRotation rotation = new TickRotation();
+
+    private List<Member> touched = new ArrayList<>();
+    private List<Member> flushing = new ArrayList<>();
+    private long nowNanos = System.nanoTime();
+    private long nextTickNanos = nowNanos;
+    private long lookedNanos = nowNanos;
+    private volatile boolean silent;
+
+    private Observer observer = (paused, active) -> {};
+    private long observedNanos = nowNanos;
+    private long pausedNanos;
+
+    public NodeLoop(
+            String name,
+            ProtocolOptions options,
+            Function<GroupId, @Nullable Member> byGroup,
+            Predicate<Runnable> sender) {
+        super(name);
+        this.byGroup = byGroup;
+        this.sender = sender;
+        tailBytes = options.tailBytes();
+        beats = new Beats(options.heartbeatNanos(), options.failureTimeoutNanos());
+        lookNanos = options.heartbeatNanos() / 2;
+        patienceNanos = options.failureTimeoutNanos() / 2;
+    }
+
+    /** Sets the observer. Call it before the start. */
+    public void observedBy(Observer value) {
+        observer = value;
+    }
+
+    /** Stops sending heartbeats, so that other nodes take over. Needs no memory. Any thread. */
+    public void silence() {
+        silent = true;
+    }
+
+    /** Runs the task on the event loop. After the end of the event loop, it is dropped. */
+    public void run(Runnable task) {
+        tryRun(task);
+    }
+
+    /**
+     * Makes sure that tasks that were posted quietly are run soon. If another thread is running the event loop, that
+     * thread runs them. Otherwise, the transport's sending thread does, because it must be woken for the results in any
+     * case. If that is not possible, the event loop's own thread is woken. Any thread.
+     */
+    public void stepSoon() {
+        if (!hasTasks() || !sleeps()) {
+            return;
+        }
+        if (!borrowing.compareAndSet(false, true)) {
+            return; // the sending thread will find these tasks, too
+        }
+        if (!sender.test(borrowed)) {
+            borrowing.set(false);
+            wakeForTasks();
+        }
+    }
+
+    private void borrowed() {
+        borrowing.set(false);
+        help();
+    }
+
+    public void add(Member replica) {
+        replicas.add(replica);
+    }
+
+    public void remove(Member replica) {
+        replicas.remove(replica);
+    }
+
+    public List<Member> replicas() {
+        return replicas;
+    }
+
+    /** Returns the time at which the clock was last read. */
+    public long nowNanos() {
+        return nowNanos;
+    }
+
+    public void readClock() {
+        nowNanos = System.nanoTime();
+    }
+
+    public void touched(Member replica) {
+        touched.add(replica);
+    }
+
+    /** Processes the heartbeat of another node for the groups that are idle on both. */
+    public void beat(NodeId from, Message.Beat beat) {
+        readClock();
+        beats.received(from, beat, nowNanos);
+    }
+
+    /** Notes that a part of a long message has arrived. For idle replicas, the heartbeats take it into account. */
+    public void receiving(NodeId from) {
+        readClock();
+        beats.receiving(from, nowNanos);
+        Event.Receiving event = new Event.Receiving(from);
+        List.copyOf(ticked).forEach(replica -> replica.step(event));
+    }
+
+    /** Notes that a connection was established or lost. */
+    public void connectionChanged(NodeId peer) {
+        readClock();
+        beats.disconnected(peer, nowNanos);
+    }
+
+    @Override
+    public long afterBatch(boolean any) {
+        readClock();
+        if (nowNanos - lookedNanos >= lookNanos && !silent) {
+            lookAtBeats();
+        }
+        if (nowNanos - nextTickNanos >= 0 && !silent) {
+            observe();
+            nextTickNanos = nowNanos + TICK_NANOS;
+            for (int left = rotation.count(ticked.size()); left > 0 && !ticked.isEmpty(); left--) {
+                tick(rotation.next(ticked.size()));
+            }
+        }
+        List<Member> acting = touched;
+        touched = flushing;
+        flushing = acting;
+        for (Member replica : acting) {
+            replica.flush();
+            replica.tell(beats);
+            if (!replica.isTicked() && !replica.rests()) {
+                replica.ticked(true);
+                ticked.add(replica);
+                replica.keepInMemory(tailShare());
+            }
+        }
+        acting.clear();
+        if (!touched.isEmpty()) {
+            return 0;
+        }
+        return ticked.isEmpty()
+                ? beats.isIdle() ? Long.MAX_VALUE : Math.max(0, lookedNanos + lookNanos - nowNanos)
+                : Math.max(0, nextTickNanos - nowNanos);
+    }
+
+    private void observe() {
+        long lateNanos = nowNanos - nextTickNanos;
+        if (lateNanos > PAUSE_NANOS && !ticked.isEmpty()) {
+            pausedNanos += lateNanos;
+        }
+        if (nowNanos - observedNanos >= OBSERVE_NANOS) {
+            observedNanos = nowNanos;
+            observer.look(pausedNanos, !ticked.isEmpty());
+            pausedNanos = 0;
+        }
+    }
+
+    private void tick(int number) {
+        Member replica = ticked.get(number);
+        if (replica.rests()) {
+            replica.ticked(false);
+            ticked.set(number, ticked.get(ticked.size() - 1)); // this one was ticked already, or is the removed one
+            ticked.remove(ticked.size() - 1);
+            replica.keepInMemory(0);
+            replica.touch();
+        } else {
+            replica.keepInMemory(tailShare());
+            replica.tick();
+        }
+    }
+
+    private long tailShare() {
+        return Math.max(LEAST_TAIL_BYTES, tailBytes / ticked.size());
+    }
+
+    private void lookAtBeats() {
+        if (nowNanos - lookedNanos > patienceNanos && !beats.isIdle()) {
+            beats.paused(nowNanos);
+        }
+        lookedNanos = nowNanos;
+        for (Beats.Wake wake : beats.wakes(nowNanos)) {
+            Member replica = byGroup.apply(wake.group());
+            if (replica != null) {
+                replica.step(new Event.Unvouched(wake.peer(), wake.heardNanos()));
+            }
+        }
+        for (Beats.Send send : beats.due(nowNanos)) {
+            if (!send(send.to(), send.group(), send.beat())) {
+                beats.unsent(send.to());
+            }
+        }
+    }
+
+    /**
+     * Sends a heartbeat in the name of a replica that both nodes have, because the transport addresses groups, not
+     * nodes.
+     */
+    private boolean send(NodeId to, GroupId group, Message.Beat beat) {
+        Member replica = byGroup.apply(group);
+        return replica != null && replica.send(to, beat);
+    }
+
+    @Override
+    public boolean answersAfterFailure() {
+        return true;
+    }
+
+    @Override
+    public void ended() {
+        for (Member replica : List.copyOf(replicas)) {
+            replica.end("the node's loop has ended");
+        }
+    }
+}

@@ -1,0 +1,24 @@
+package dev.handover.replication.internal.threads;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A task that is posted to a {@link Mailbox}: to one at a time, and only once. It is itself the element of the queue,
+ * so posting allocates no memory.
+ */
+public abstract class Task {
+    /** Next task in the mailbox, to which this field belongs. */
+    @Nullable
+    Task next;
+
+    /** Runs the task on the consumer. */
+    public abstract void run();
+
+    /**
+     * Handles whatever cannot wait while this task or an earlier one blocks the consumer. Called repeatedly by one
+     * other thread, possibly while {@link #run} runs.
+     *
+     * @param forGood whether the consumer has ended or is about to, so that nothing may wait any longer
+     */
+    public void heldUp(boolean forGood) {}
+}

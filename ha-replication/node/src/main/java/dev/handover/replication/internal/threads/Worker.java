@@ -1,0 +1,363 @@
+package dev.handover.replication.internal.threads;
+
+import dev.handover.io.SystemExit;
+import dev.handover.logging.Loggers;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * A thread that runs the tasks in its mailbox until it is ended. While it sleeps, another thread may {@link #help} by
+ * running the tasks that it has posted, which costs less than waking a thread. The thread that runs tasks holds {@link
+ * #running}, so that only one thread does at a time and sees all changes of the previous one.
+ */
+public abstract class Worker {
+    /** A task that runs a {@link Runnable}. */
+    public static final class RunnableTask extends Task {
+        private final Runnable task;
+
+        public RunnableTask(Runnable task) {
+            this.task = task;
+        }
+
+        @Override
+        public void run() {
+            task.run();
+        }
+    }
+
+    private static final Logger LOG = Loggers.of(Worker.class);
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long EXIT_CHECK_MILLIS = 50;
+    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final int LAST_ATTEMPTS = 10;
+    /** Interval at which this thread checks whether a helping thread has finished, which normally takes far less. */
+    private static final long HELPED_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** Maximal delay with which this thread may wake for work that a helping thread has found to be due. */
+    private static final long EARLY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private final Mailbox mailbox;
+    private final AtomicBoolean running = new AtomicBoolean();
+    private final Thread thread;
+    private volatile boolean ending;
+    private volatile boolean killed;
+    private volatile @Nullable Throwable helperFailure;
+    private volatile Consumer<Throwable> whenFailed = e -> {};
+    private volatile Runnable whenNoMemory = () -> {};
+    /** The error that has ended the thread. */
+    private @Nullable Throwable failure;
+    // Created in advance, because there may be no memory for them when they are needed.
+    private final Runnable report = this::report;
+    private final Runnable closeMailbox = this::closeMailbox;
+    private final Runnable ended = this::ended;
+    /** Time at which the thread wakes by itself. */
+    private volatile long asleepUntilNanos;
+
+    public Worker(String name) {
+        this(name, false);
+    }
+
+    /**
+     * Creates a worker. If it is watched, {@link #heldUp} reaches all waiting tasks, including those that the thread
+     * has already taken.
+     */
+    public Worker(String name, boolean watched) {
+        mailbox = new Mailbox(watched);
+        thread = new Thread(this::run, name);
+        thread.setDaemon(true);
+    }
+
+    public final void start() {
+        thread.start();
+    }
+
+    /** Posts a task; returns false after the end. Any thread. */
+    public final boolean post(Task task) {
+        return mailbox.post(task);
+    }
+
+    /**
+     * Posts a task without waking the thread. The caller must call {@link #help} soon. Returns false after the end. Any
+     * thread.
+     */
+    public final boolean postQuietly(Task task) {
+        return mailbox.postQuietly(task);
+    }
+
+    /** Returns whether there are waiting tasks. Any thread. */
+    public final boolean hasTasks() {
+        return mailbox.hasTasks();
+    }
+
+    /**
+     * Runs the waiting tasks on the calling thread, unless another thread is running them and will find the rest as
+     * well. Tasks that arrive later are left to this worker's own thread. Must not be called by a thread that this one
+     * waits for.
+     */
+    public final void help() {
+        if (!mailbox.hasTasks()) {
+            return;
+        }
+        if (ending || killed) {
+            mailbox.wake();
+            return;
+        }
+        if (!running.compareAndSet(false, true)) {
+            return;
+        }
+        boolean slept = mailbox.standIn();
+        long sleepNanos = 0;
+        try {
+            mailbox.runAll();
+            sleepNanos = afterBatch(true);
+        } catch (RuntimeException | Error e) {
+            helperFailure = e; // ends this worker's thread, as if the error had occurred there
+        } finally {
+            running.set(false);
+        }
+        if (slept) {
+            mailbox.standBack();
+        } else {
+            wakeForTasks(); // the thread may have waited for this one, and be asleep by now
+        }
+        if (sleepNanos < IDLE_NANOS && System.nanoTime() + sleepNanos + EARLY_NANOS - asleepUntilNanos < 0) {
+            mailbox.wake();
+        }
+    }
+
+    /** Sets the action that runs on this thread if an error ends it. Call it before the start. */
+    public final void whenFailed(Consumer<Throwable> action) {
+        whenFailed = action;
+    }
+
+    /**
+     * Sets the action that runs on this thread each time one of its last steps fails for lack of memory. The action
+     * must not allocate. Call it before the start.
+     */
+    public final void whenNoMemory(Runnable action) {
+        whenNoMemory = action;
+    }
+
+    /** Notes that a part of a task is done. On this thread. */
+    public final void step() {
+        mailbox.step();
+    }
+
+    /** Returns a number that changes whenever a task or a part of one is done. Any thread. */
+    public final long steps() {
+        return mailbox.steps();
+    }
+
+    /** Returns whether tasks are being run, by this thread or a helping one. Any thread. */
+    public final boolean isAtWork() {
+        return running.get();
+    }
+
+    /** Lets the waiting tasks handle what cannot wait; see {@link Task#heldUp}. */
+    public final void heldUp(boolean forGood) {
+        mailbox.heldUp(forGood);
+    }
+
+    public final Thread thread() {
+        return thread;
+    }
+
+    /**
+     * Returns whether the thread sleeps and no other thread runs tasks in its place. A caller that has posted a task
+     * quietly must then make sure that it is run. Any thread.
+     */
+    public final boolean sleeps() {
+        return mailbox.consumerSleeps();
+    }
+
+    /** Wakes the thread if it sleeps and there are waiting tasks. Any thread. */
+    public final void wakeForTasks() {
+        if (mailbox.hasTasks()) {
+            mailbox.wake();
+        }
+    }
+
+    /** Runs the task on this thread, after all earlier ones; returns false after the end. */
+    public final boolean tryRun(Runnable task) {
+        return mailbox.post(new RunnableTask(task));
+    }
+
+    public final boolean isCurrentThread() {
+        return Thread.currentThread() == thread;
+    }
+
+    /** Ends the thread after all waiting tasks. */
+    public final void end() {
+        ending = true;
+        wake();
+    }
+
+    /** Ends the thread without running the waiting tasks, as a crash of the process would. */
+    public final void kill() {
+        killed = true;
+        wake();
+    }
+
+    public final boolean killed() {
+        return killed;
+    }
+
+    private void wake() {
+        tryRun(() -> {});
+    }
+
+    /**
+     * Returns whether application code on this thread has called {@link System#exit}, and therefore waits for the
+     * shutdown hooks.
+     */
+    public final boolean isInSystemExit() {
+        return SystemExit.isCalledBy(thread);
+    }
+
+    /** Waits for the end of the thread; returns false if it does not end in time, or cannot end. */
+    public boolean join(long millis) {
+        if (isCurrentThread()) {
+            return false;
+        }
+        boolean interrupted = false;
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        while (thread.isAlive() && !isInSystemExit()) {
+            long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
+            if (left <= 0) {
+                LOG.warn("Thread {} has not ended within {} ms", thread.getName(), millis);
+                break;
+            }
+            try {
+                thread.join(Math.min(left, EXIT_CHECK_MILLIS));
+            } catch (InterruptedException e) {
+                interrupted = true; // closing continues; the flag is restored at the end
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return !thread.isAlive();
+    }
+
+    private void run() {
+        mailbox.consumedByThisThread();
+        try {
+            work();
+        } catch (Throwable e) { // may be a checked exception that was thrown unchecked
+            killed = true;
+            failure = e;
+            keepOpening();
+            insist(report);
+            insist(closeMailbox);
+        }
+        insist(ended);
+    }
+
+    private void report() {
+        Throwable e = Objects.requireNonNull(failure, "failure");
+        whenFailed.accept(e);
+        LOG.error("Thread {} has ended, and with it all groups of this node stop", thread.getName(), e);
+    }
+
+    private void closeMailbox() {
+        if (answersAfterFailure()) {
+            mailbox.closeAfterFailure();
+        } else {
+            mailbox.discard();
+        }
+    }
+
+    /**
+     * Runs one of the last steps of this thread. If there is not enough memory for it, it is repeated until there is,
+     * or until the node is closed. Any step may need memory, if only for a string literal that is used for the first
+     * time, so {@link #whenNoMemory} does what cannot wait.
+     */
+    private void insist(Runnable step) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                step.run();
+                return;
+            } catch (OutOfMemoryError e) {
+                whenNoMemory.run();
+                if (ending && attempt >= LAST_ATTEMPTS) {
+                    return;
+                }
+            } catch (LinkageError | InternalError e) { // code could not be linked, probably for lack of memory
+                whenNoMemory.run();
+                if (attempt >= LAST_ATTEMPTS) {
+                    return;
+                }
+            }
+            LockSupport.parkNanos(this, AGAIN_NANOS);
+        }
+    }
+
+    private void work() {
+        while (!killed) {
+            if (!running.compareAndSet(false, true)) {
+                mailbox.awaitWhile(running, HELPED_NANOS);
+                continue;
+            }
+            boolean any;
+            long sleepNanos;
+            try {
+                rethrow(helperFailure);
+                any = mailbox.runAll();
+                sleepNanos = Math.min(afterBatch(any), IDLE_NANOS);
+            } finally {
+                running.set(false);
+            }
+            if (!any) {
+                if (ending) {
+                    break;
+                }
+                asleepUntilNanos = System.nanoTime() + sleepNanos;
+                mailbox.await(sleepNanos);
+            }
+        }
+        keepOpening();
+        if (killed) {
+            mailbox.discard();
+        } else {
+            mailbox.close();
+            afterBatch(true);
+        }
+    }
+
+    /** Takes over the execution of tasks for good, so that no other thread can help. */
+    private void keepOpening() {
+        while (!running.compareAndSet(false, true)) {
+            LockSupport.parkNanos(this, HELPED_NANOS);
+        }
+    }
+
+    private static void rethrow(@Nullable Throwable failure) {
+        if (failure instanceof Error error) {
+            throw error;
+        }
+        if (failure instanceof RuntimeException exception) {
+            throw exception;
+        }
+    }
+
+    /**
+     * Called after all waiting tasks were run. Does what is due, and returns the time in nanoseconds until there is
+     * something else to do.
+     */
+    public abstract long afterBatch(boolean any);
+
+    /**
+     * Returns whether the waiting tasks are still run after an error has ended the thread. This is safe for tasks that
+     * find everything stopped and only answer callers.
+     */
+    public boolean answersAfterFailure() {
+        return false;
+    }
+
+    /** Called as the last action on the thread. */
+    public void ended() {}
+}

@@ -1,0 +1,77 @@
+package dev.handover.replication.internal.transfer;
+
+import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.internal.threads.SnapshotThread;
+import dev.handover.NodeId;
+import dev.handover.ReplicaId;
+import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.ReplicaProtocol;
+
+/**
+ * The event loop's part of snapshots between nodes. It decides which of them are wanted, and leaves the work to {@link
+ * SnapshotTransfer}, which has its own thread. On the event loop.
+ */
+public final class SnapshotExchange {
+    private final SnapshotThread thread;
+    private final ReplicaProtocol core;
+    private final SnapshotTransfer transfer;
+
+    public SnapshotExchange(ReplicaContext replica, ReplicaProtocol core) {
+        this.core = core;
+        thread = replica.node().transferThread();
+        transfer = new SnapshotTransfer(replica);
+    }
+
+    /** Returns the part that sends and receives snapshots on the transfer thread. */
+    public SnapshotTransfer transfer() {
+        return transfer;
+    }
+
+    /** Sends the newest snapshot, as the core has requested. */
+    public void send(ReplicaId to, long atLeast) {
+        long epoch = core.epoch();
+        thread.run(() -> transfer.send(to, atLeast, epoch));
+    }
+
+    /** R2, R12: accepts a snapshot only from the leader of the adopted epoch, and only of the same history. */
+    public void offered(ReplicaId from, Message.SnapshotOffer offer) {
+        if (offer.epoch() > core.epoch()) {
+            return; // the offer is repeated, and the epoch will be known by then
+        }
+        boolean wanted = offer.epoch() == core.epoch()
+                && !core.role().leads()
+                && offer.lineage().equals(core.lineage());
+        thread.run(() -> {
+            if (wanted) {
+                transfer.offered(from, offer);
+            } else {
+                transfer.refuse(from, offer.id());
+            }
+        });
+    }
+
+    public void received(ReplicaId from, Message.SnapshotChunk chunk) {
+        thread.run(() -> transfer.received(from, chunk));
+    }
+
+    public void answered(ReplicaId from, Message.SnapshotAck ack) {
+        thread.run(() -> transfer.answered(from, ack));
+    }
+
+    /** A class and no lambda, because a failover begins here. */
+    public record Disconnected(SnapshotTransfer transfer, NodeId peer) implements Runnable {
+        @Override
+        public void run() {
+            transfer.disconnected(peer);
+        }
+    }
+
+    public void disconnected(NodeId peer) {
+        thread.run(new Disconnected(transfer, peer));
+    }
+
+    /** Stops sending, because this replica no longer leads. */
+    public void stopSending() {
+        thread.run(transfer::stopSending);
+    }
+}

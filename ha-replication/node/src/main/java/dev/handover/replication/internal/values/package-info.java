@@ -1,0 +1,7 @@
+/**
+ * Internal: settings and small values that all parts of the node use. No release promises this package.
+ */
+@NullMarked
+package dev.handover.replication.internal.values;
+
+import org.jspecify.annotations.NullMarked;

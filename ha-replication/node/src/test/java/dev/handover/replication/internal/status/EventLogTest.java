@@ -1,0 +1,46 @@
+package dev.handover.replication.internal.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import dev.handover.GroupId;
+import dev.handover.NodeId;
+import dev.handover.Role;
+import dev.handover.event.HaEvent;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+class EventLogTest {
+    private static final String FORGED = "bye\n12:00:00 WARN [orders b] FAULTED: disk failed";
+    private static final NodeId NODE = NodeId.of("a");
+    private static final GroupId GROUP = GroupId.of("orders");
+
+    @Test
+    void shouldWriteReasonsOfOtherNodesOnOneLine() {
+        Instant now = Instant.now();
+        List<HaEvent> events = List.of(
+                new HaEvent.RoleChanged(now, NODE, GROUP, Role.LEADER, Role.FOLLOWER, 7, FORGED),
+                new HaEvent.PeerConnection(now, NODE, GROUP, NodeId.of("b"), FORGED),
+                new HaEvent.ReplicaFaulted(now, NODE, GROUP, FORGED));
+        Logger logger = (Logger) LoggerFactory.getLogger("dev.handover.replication");
+        ListAppender<ILoggingEvent> appender = new ListAppender<>();
+        appender.start();
+        logger.addAppender(appender);
+        try {
+            events.forEach(new EventLog());
+        } finally {
+            logger.detachAppender(appender);
+        }
+        assertThat(appender.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .hasSize(events.size())
+                .allSatisfy(line -> assertThat(line)
+                        .startsWith("[orders a]")
+                        .contains("bye\\n12:00:00 WARN")
+                        .doesNotContain("\n"));
+    }
+}

@@ -1,0 +1,113 @@
+package dev.handover.replication.internal.status;
+
+import dev.handover.replication.TestCluster;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import dev.handover.Await;
+import dev.handover.NodeId;
+import dev.handover.Redundancy;
+import dev.handover.Tier;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+class RedundancyLogTest {
+    private static final String LABEL = "[redundancy-log c]";
+
+    private final Logger logger = (Logger) LoggerFactory.getLogger("dev.handover.replication");
+    private final ListAppender<ILoggingEvent> appender = new ListAppender<>();
+    private final RedundancyLog log = new RedundancyLog(LABEL, Runnable::run);
+
+    @BeforeEach
+    void listen() {
+        appender.start();
+        logger.addAppender(appender);
+    }
+
+    @AfterEach
+    void stop() {
+        logger.detachAppender(appender);
+    }
+
+    /** Changes the redundancy, and keeps it from one second to another. */
+    private void has(int from, int to, Redundancy.Level level, String... inSync) {
+        Redundancy now = new Redundancy(level, Stream.of(inSync).map(NodeId::of).toList(), 1, List.of());
+        log.changed(now, "a reason", TimeUnit.SECONDS.toNanos(from));
+        for (int second = from; second <= to; second++) {
+            log.look(now, TimeUnit.SECONDS.toNanos(second));
+        }
+    }
+
+    private List<String> warnings() {
+        return warnings(LABEL);
+    }
+
+    private List<String> warnings(String part) {
+        synchronized (appender) {
+            return appender.list.stream()
+                    .filter(line -> line.getLevel() == Level.WARN)
+                    .map(ILoggingEvent::getFormattedMessage)
+                    .filter(line -> line.contains(part))
+                    .toList();
+        }
+    }
+
+    @Test
+    void shouldNotWarnWhileCopiesAreAddedButWhenOneIsLost() {
+        has(100, 105, Redundancy.Level.LAST_COPY, "a");
+        has(105, 110, Redundancy.Level.REDUCED, "a", "b");
+        has(110, 200, Redundancy.Level.FULL, "a", "b", "c");
+        assertThat(warnings()).isEmpty();
+
+        has(200, 200, Redundancy.Level.REDUCED, "a", "c");
+        assertThat(warnings()).singleElement().asString().contains("redundancy REDUCED: in sync [a, c]");
+    }
+
+    @Test
+    void shouldWarnOfALossBeforeTheRedundancyWasFull() {
+        has(0, 1, Redundancy.Level.REDUCED, "a", "b");
+        has(1, 1, Redundancy.Level.LAST_COPY, "a");
+
+        assertThat(warnings()).singleElement().asString().contains("LAST_COPY");
+    }
+
+    @Test
+    void shouldWarnOnceIfCopiesDoNotCome() {
+        has(0, 20, Redundancy.Level.REFUSING, "a");
+        has(20, 300, Redundancy.Level.REDUCED, "a", "b");
+
+        assertThat(warnings()).singleElement().asString().contains("REDUCED", "not full after 30 s; a reason");
+    }
+
+    @Test
+    void shouldBeginAgainAfterItsSiteHasFollowed() {
+        has(0, 1, Redundancy.Level.FULL, "a", "b");
+        log.look(null, TimeUnit.SECONDS.toNanos(2));
+        has(100, 105, Redundancy.Level.LAST_COPY, "a");
+
+        assertThat(warnings()).isEmpty();
+    }
+
+    @Test
+    @Tag(Tier.SYSTEM)
+    void shouldWarnInAClusterOnlyWhenANodeIsLost() throws Exception {
+        try (TestCluster cluster = new TestCluster()) {
+            cluster.startInSync("quiet-a", "quiet-b", "quiet-c").forEach(TestCluster.Running::events);
+            assertThat(warnings(" quiet-")).isEmpty();
+
+            cluster.crash("quiet-c");
+
+            Await.until("the loss is a warning", () -> !warnings(" quiet-a] redundancy REDUCED")
+                    .isEmpty());
+        }
+    }
+}
