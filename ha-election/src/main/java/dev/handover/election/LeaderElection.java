@@ -71,7 +71,7 @@ public final class LeaderElection implements Pausable, AutoCloseable {
     private final @Nullable LivenessPort liveness;
     private final @Nullable FailoverFile failovers;
     private final @Nullable CuratorFramework ownClient;
-    private final SessionWatch session;
+    private final SessionMonitor session;
     private final int taskFailuresBeforeHandOver;
     private final AtomicBoolean closed = new AtomicBoolean();
     private final CountDownLatch ended = new CountDownLatch(1);
@@ -107,7 +107,7 @@ public final class LeaderElection implements Pausable, AutoCloseable {
             candidacy.listen(listener);
         }
         candidacy.start();
-        session = new SessionWatch(client, candidacy::found);
+        session = new SessionMonitor(client, candidacy::found);
         session.start();
     }
 

@@ -19,8 +19,8 @@ final class LeadershipBid {
     private final CandidacyState state;
     private final ElectionClient client;
     private final OwnLeadership leadership;
-    private final LeaseWatch leases;
-    private final LivenessWatch livenessWatch;
+    private final LeaseObserver leases;
+    private final LivenessMonitor livenessWatch;
     private final EpochFloor epochFloor;
     private final Alarm turn;
     /** Version of the znode with the last change, when a leader was last seen. */
@@ -37,8 +37,8 @@ final class LeadershipBid {
         this.client = client;
         this.leadership = leadership;
         CandidacySettings settings = state.settings;
-        leases = new LeaseWatch(state.instance);
-        livenessWatch = new LivenessWatch(
+        leases = new LeaseObserver(state.instance);
+        livenessWatch = new LivenessMonitor(
                 "handover-election-" + settings.name() + "-liveness",
                 settings.livenessTls(),
                 gone -> state.loop.execute(() -> leaderGone(gone)));

@@ -45,7 +45,7 @@ class LivenessTest {
 
     @Test
     void shouldTellThatAProcessIsGoneWhenItsPortRefuses() throws Exception {
-        try (LivenessWatch watch = new LivenessWatch("w", null, who -> gone.add(who.instance()))) {
+        try (LivenessMonitor watch = new LivenessMonitor("w", null, who -> gone.add(who.instance()))) {
             LivenessPort port = new LivenessPort(ANY, instance, "a", null);
             watch.watch(leader(port.address()));
             Await.until("watched", () -> isConnected("w"));
@@ -59,7 +59,7 @@ class LivenessTest {
     @Tag(Tier.SYSTEM)
     void shouldNotTakeALostConnectionForALostProcess() throws Exception {
         try (ServerSocket port = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"));
-                LivenessWatch watch = new LivenessWatch("w", null, who -> gone.add(who.instance()))) {
+                LivenessMonitor watch = new LivenessMonitor("w", null, who -> gone.add(who.instance()))) {
             watch.watch(leader("127.0.0.1:" + port.getLocalPort()));
             for (int i = 0; i < 20; i++) { // a firewall that resets connections, say
                 try (Socket accepted = port.accept()) {
@@ -74,7 +74,7 @@ class LivenessTest {
     @Test
     @Tag(Tier.SYSTEM)
     void shouldDialLessAndLessOftenWhoeverAcceptsAndHangsUp() throws Exception {
-        try (LivenessWatch watch = new LivenessWatch("w", null, who -> gone.add(who.instance()))) {
+        try (LivenessMonitor watch = new LivenessMonitor("w", null, who -> gone.add(who.instance()))) {
             try (ServerSocket port = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"))) {
                 watch.watch(leader("127.0.0.1:" + port.getLocalPort()));
                 try (Socket first = port.accept()) {
@@ -94,11 +94,11 @@ class LivenessTest {
 
     @Test
     void shouldNameTheHostThatThisMachineDoesNotKnow() throws Exception {
-        Logger log = (Logger) LoggerFactory.getLogger(LivenessWatch.class);
+        Logger log = (Logger) LoggerFactory.getLogger(LivenessMonitor.class);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
         log.addAppender(lines);
-        try (LivenessWatch watch = new LivenessWatch("w", null, who -> gone.add(who.instance()))) {
+        try (LivenessMonitor watch = new LivenessMonitor("w", null, who -> gone.add(who.instance()))) {
             watch.watch(leader("no-such-host.invalid:7300"));
             Await.until("it is said", () -> List.copyOf(lines.list).stream().anyMatch(line -> line.getFormattedMessage()
                     .contains("leader a cannot be watched at no-such-host.invalid:7300: this machine does not"
@@ -112,7 +112,7 @@ class LivenessTest {
     @Test
     void shouldNotTakeForGoneWhatItHasNeverSeen() throws Exception {
         int free = FreePort.next();
-        try (LivenessWatch watch = new LivenessWatch("w", null, who -> gone.add(who.instance()))) {
+        try (LivenessMonitor watch = new LivenessMonitor("w", null, who -> gone.add(who.instance()))) {
             watch.watch(leader("127.0.0.1:" + free)); // refuses from the start
             try (ServerSocket stranger = listenLater(free)) {
                 try (Socket accepted = stranger.accept()) { // it goes on to try

@@ -79,7 +79,7 @@ class LivenessTlsTest {
 
     @Test
     void shouldTellThatAProcessIsGone() throws Exception {
-        try (LivenessWatch watch = new LivenessWatch("tls", () -> known, who -> gone.add(who.instance()))) {
+        try (LivenessMonitor watch = new LivenessMonitor("tls", () -> known, who -> gone.add(who.instance()))) {
             LivenessPort port = new LivenessPort(ANY, instance, "a", () -> known);
             watch.watch(leader(port.address()));
             Await.until("watched", () -> LivenessTest.isConnected("tls"));
@@ -100,7 +100,7 @@ class LivenessTlsTest {
             }
             return known;
         };
-        try (LivenessWatch watch = new LivenessWatch("tls", failsFirst, who -> gone.add(who.instance()))) {
+        try (LivenessMonitor watch = new LivenessMonitor("tls", failsFirst, who -> gone.add(who.instance()))) {
             LivenessPort port = new LivenessPort(ANY, instance, "a", () -> {
                 Thread.currentThread().interrupt();
                 if (asked.get() < 6) {
@@ -122,14 +122,14 @@ class LivenessTlsTest {
                 .putLong(instance.getMostSignificantBits())
                 .putLong(instance.getLeastSignificantBits())
                 .array();
-        try (LivenessWatch believing = new LivenessWatch("plain", null, who -> gone.add(who.instance()))) {
+        try (LivenessMonitor believing = new LivenessMonitor("plain", null, who -> gone.add(who.instance()))) {
             believing.watch(leader("127.0.0.1:" + pretend(hello)));
             Await.until("the forged evidence is believed", () -> gone.equals(List.of(instance)));
         }
         gone.clear();
         List<UUID> marker = new CopyOnWriteArrayList<>();
-        try (LivenessWatch careful = new LivenessWatch("tls", () -> known, who -> gone.add(who.instance()));
-                LivenessWatch second = new LivenessWatch("plain", null, who -> marker.add(who.instance()))) {
+        try (LivenessMonitor careful = new LivenessMonitor("tls", () -> known, who -> gone.add(who.instance()));
+                LivenessMonitor second = new LivenessMonitor("plain", null, who -> marker.add(who.instance()))) {
             careful.watch(leader("127.0.0.1:" + pretend(hello)));
             second.watch(leader("127.0.0.1:" + pretend(hello))); // begun later, and done
             Await.until("the plain one has believed again", () -> marker.equals(List.of(instance)));
@@ -187,11 +187,11 @@ class LivenessTlsTest {
     @Test
     void shouldGiveNoEvidenceHoweverManyStrangersCome() throws Exception {
         List<Socket> strangers = new ArrayList<>();
-        try (LivenessWatch watch = new LivenessWatch("w", null, who -> gone.add(who.instance()))) {
+        try (LivenessMonitor watch = new LivenessMonitor("w", null, who -> gone.add(who.instance()))) {
             LivenessPort port = new LivenessPort(ANY, instance, "a", null);
             watch.watch(leader(port.address()));
             Await.until("watched", () -> LivenessTest.isConnected("w"));
-            try (LivenessWatch late = new LivenessWatch("late", null, who -> gone.add(who.instance()))) {
+            try (LivenessMonitor late = new LivenessMonitor("late", null, who -> gone.add(who.instance()))) {
                 for (int i = 0; i < 300; i++) {
                     Socket socket = dial(port);
                     strangers.add(socket);

@@ -74,7 +74,7 @@ public final class NettyTransport implements Transport, Expiring {
             NodeId self, EventLoop loop, LoopThread thread, Hub hub, Channel server, InetSocketAddress address) {}
 
     private @Nullable TlsOptions renewed;
-    private @Nullable TlsWatch watch;
+    private @Nullable CertificateMonitor watch;
 
     private NettyTransport(Options options) {
         this.options = options;
@@ -136,7 +136,7 @@ public final class NettyTransport implements Transport, Expiring {
                 + " (OutOfMemoryError)";
         thread.whenLost(() -> guarded.lost(lossReason));
         if (tls != null && secured != null) {
-            watch = new TlsWatch(self.value(), tls, secured.checkFilesEvery());
+            watch = new CertificateMonitor(self.value(), tls, secured.checkFilesEvery());
         }
         LOG.info(
                 "{}: listening on {} ({}{}), reachable at {}",

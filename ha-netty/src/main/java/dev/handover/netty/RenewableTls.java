@@ -23,13 +23,13 @@ public final class RenewableTls implements Supplier<SSLContext>, Renewable, Expi
     private record InUse(TlsOptions options, SSLContext context) {}
 
     private final String port;
-    private final TlsWatch watch;
+    private final CertificateMonitor watch;
     private volatile InUse inUse;
 
     private RenewableTls(String port, TlsOptions options) throws IOException {
         this.port = port;
         inUse = checked(options);
-        watch = new TlsWatch(port, this, options.checkFilesEvery());
+        watch = new CertificateMonitor(port, this, options.checkFilesEvery());
     }
 
     /**

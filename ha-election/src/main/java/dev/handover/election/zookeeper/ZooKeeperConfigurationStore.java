@@ -184,7 +184,7 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
      */
     @Override
     public Registration watch(GroupId group, Consumer<VersionedConfiguration> listener) {
-        return new ContentWatch<>(
+        return new ContentWatcher<>(
                 session, paths.configuration(group), Calls::configuration, null, listener, READ_AFTER_MILLIS);
     }
 

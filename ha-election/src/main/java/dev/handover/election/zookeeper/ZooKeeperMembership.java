@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 
 /**
  * Stores members as ephemeral znodes, with one {@link SelfAnnouncement} for each announced node and one
- * {@link MemberWatch} for each listener.
+ * {@link MemberWatcher} for each listener.
  */
 final class ZooKeeperMembership implements Membership {
     private final Session session;
@@ -49,7 +49,7 @@ final class ZooKeeperMembership implements Membership {
 
     @Override
     public Registration watch(Consumer<List<Member>> listener) {
-        return new MemberWatch(session, paths, listener);
+        return new MemberWatcher(session, paths, listener);
     }
 
     /** Works as {@link SelfAnnouncement#undisputed}. A node that was never announced is undisputed. */

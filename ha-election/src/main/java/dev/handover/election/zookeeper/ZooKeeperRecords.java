@@ -65,7 +65,7 @@ final class ZooKeeperRecords implements RecordStore {
 
     @Override
     public Registration watch(String name, Consumer<Optional<VersionedRecord>> listener) {
-        return new ContentWatch<>(
+        return new ContentWatcher<>(
                 session,
                 paths.record(RecordStore.checkName(name)),
                 (path, data, version) -> Optional.of(Calls.record(path, data, version)),

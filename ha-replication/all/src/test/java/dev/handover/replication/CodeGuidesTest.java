@@ -1,7 +1,5 @@
 package dev.handover.replication;
 
-import java.util.Map;
-import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.ProjectFiles;
@@ -10,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,7 +43,8 @@ class CodeGuidesTest {
     @Test
     void shouldListThePartsOfTheNodeInTheOrderOfTheirImports() throws IOException {
         String guide = Files.readString(ProjectFiles.ROOT.resolve(NODE).resolve("package-info.java"));
-        List<String> listed = PART.matcher(guide).results().map(part -> part.group(1)).toList();
+        List<String> listed =
+                PART.matcher(guide).results().map(part -> part.group(1)).toList();
         Set<String> there = new TreeSet<>();
         for (Path file : ProjectFiles.sources(NODE)) {
             String part = file.getParent().getFileName().toString();

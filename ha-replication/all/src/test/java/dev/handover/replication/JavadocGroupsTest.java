@@ -38,8 +38,8 @@ class JavadocGroupsTest {
             for (Path file : ProjectFiles.sources(library)) {
                 Matcher beginning = BEGINNING.matcher(Files.readString(file));
                 if (file.endsWith("package-info.java")
- && beginning.find()
- && !beginning.group(2).contains(".internal")) { // these are not in the Javadoc
+                        && beginning.find()
+                        && !beginning.group(2).contains(".internal")) { // these are not in the Javadoc
                     documented.put(beginning.group(2), beginning.group(1));
                 }
             }

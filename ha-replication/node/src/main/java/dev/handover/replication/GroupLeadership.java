@@ -1,7 +1,5 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.replica.LeaderWork;
-import dev.handover.replication.internal.values.NodeOptions;
 import dev.handover.Registration;
 import dev.handover.Role;
 import dev.handover.leadership.LeaderTask;
@@ -9,6 +7,8 @@ import dev.handover.leadership.LeaderTaskRunner;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.replica.LeaderWork;
+import dev.handover.replication.internal.values.NodeOptions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -102,7 +102,7 @@ public final class GroupLeadership implements LeadershipSource {
      */
     @Override
     public Registration listen(Consumer<? super Leadership> listener) {
-        LeadershipWatch watch = new LeadershipWatch(this, log, belief, listener);
+        LeadershipNotifier watch = new LeadershipNotifier(this, log, belief, listener);
         watch.start();
         Registration tracked = work.listening(watch::finish);
         return () -> {

@@ -1,5 +1,13 @@
 package dev.handover.replication;
 
+import dev.handover.GroupId;
+import dev.handover.HandoverException;
+import dev.handover.NodeId;
+import dev.handover.OverloadedException;
+import dev.handover.Registration;
+import dev.handover.ReplicaClosedException;
+import dev.handover.StaleReadException;
+import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.internal.calls.CallerSession;
 import dev.handover.replication.internal.calls.EventLoopPort;
 import dev.handover.replication.internal.calls.PayloadPool;
@@ -13,14 +21,6 @@ import dev.handover.replication.internal.state.SnapshotQuestion;
 import dev.handover.replication.internal.status.StatusBoard;
 import dev.handover.replication.internal.threads.Answer;
 import dev.handover.replication.internal.values.Copies;
-import dev.handover.GroupId;
-import dev.handover.HandoverException;
-import dev.handover.NodeId;
-import dev.handover.OverloadedException;
-import dev.handover.Registration;
-import dev.handover.ReplicaClosedException;
-import dev.handover.StaleReadException;
-import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.protocol.LogEntry;
 import java.nio.ByteBuffer;
 import java.time.Duration;

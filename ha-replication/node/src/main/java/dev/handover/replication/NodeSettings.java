@@ -1,8 +1,5 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.values.LeaderRanks;
-import dev.handover.replication.internal.values.NodeOptions;
-import dev.handover.replication.internal.values.OtherSite;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.archive.ArchiveSettings;
@@ -13,6 +10,9 @@ import dev.handover.continuity.EvidenceKey;
 import dev.handover.continuity.Targets;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.MemberAttributes;
+import dev.handover.replication.internal.values.LeaderRanks;
+import dev.handover.replication.internal.values.NodeOptions;
+import dev.handover.replication.internal.values.OtherSite;
 import dev.handover.replication.protocol.FeatureLevels;
 import dev.handover.replication.protocol.LeaseOptions;
 import dev.handover.replication.protocol.ProtocolOptions;

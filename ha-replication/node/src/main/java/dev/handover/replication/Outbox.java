@@ -1,10 +1,10 @@
 package dev.handover.replication;
 
+import dev.handover.CommandRejectedException;
+import dev.handover.Registration;
 import dev.handover.replication.internal.outbox.OutboxDelivery;
 import dev.handover.replication.internal.outbox.OutboxParts;
 import dev.handover.replication.internal.outbox.OutboxState;
-import dev.handover.CommandRejectedException;
-import dev.handover.Registration;
 import java.time.Duration;
 import java.util.List;
 

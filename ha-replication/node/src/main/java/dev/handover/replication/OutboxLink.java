@@ -1,8 +1,8 @@
 package dev.handover.replication;
 
+import dev.handover.GroupId;
 import dev.handover.replication.internal.node.Replica;
 import dev.handover.replication.internal.outbox.OutboxDelivery;
-import dev.handover.GroupId;
 import java.time.Duration;
 
 /** Connects the delivery of an outbox with the replica that may lead. */

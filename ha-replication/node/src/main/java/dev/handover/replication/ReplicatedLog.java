@@ -1,9 +1,9 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.calls.EventLoopPort;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Registration;
+import dev.handover.replication.internal.calls.EventLoopPort;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,5 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.status.AwaitedNodes;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +13,7 @@ import dev.handover.NotLeaderException;
 import dev.handover.RedundancyException;
 import dev.handover.Tier;
 import dev.handover.replication.TestCluster.Running;
+import dev.handover.replication.internal.status.AwaitedNodes;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

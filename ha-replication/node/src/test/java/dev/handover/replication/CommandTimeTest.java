@@ -1,12 +1,12 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.node.NodeRuntime;
-import dev.handover.replication.internal.node.Replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.replication.TestCluster.Journal;
 import dev.handover.replication.TestCluster.Running;
+import dev.handover.replication.internal.node.NodeRuntime;
+import dev.handover.replication.internal.node.Replica;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

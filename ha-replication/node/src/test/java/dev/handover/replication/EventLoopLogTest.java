@@ -1,15 +1,15 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.calls.Applier;
-import dev.handover.replication.internal.calls.EventLoopPort;
-import dev.handover.replication.internal.threads.NodeLoop;
-import dev.handover.replication.internal.threads.Worker;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.replication.TestCluster.Running;
+import dev.handover.replication.internal.calls.Applier;
+import dev.handover.replication.internal.calls.EventLoopPort;
+import dev.handover.replication.internal.threads.NodeLoop;
+import dev.handover.replication.internal.threads.Worker;
 import dev.handover.replication.protocol.ProtocolOptions;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

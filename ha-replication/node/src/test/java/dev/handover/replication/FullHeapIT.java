@@ -1,13 +1,13 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.node.NodeRuntime;
-import dev.handover.replication.internal.replica.ReplicaShutdown;
-import dev.handover.replication.internal.threads.Worker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
 import dev.handover.replication.TestCluster.Running;
+import dev.handover.replication.internal.node.NodeRuntime;
+import dev.handover.replication.internal.replica.ReplicaShutdown;
+import dev.handover.replication.internal.threads.Worker;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,5 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.node.NodeShutdown;
-import dev.handover.replication.internal.node.Peers;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
@@ -22,6 +20,8 @@ import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.TakeOverStep;
 import dev.handover.replication.TestCluster.Journal;
 import dev.handover.replication.TestCluster.Running;
+import dev.handover.replication.internal.node.NodeShutdown;
+import dev.handover.replication.internal.node.Peers;
 import dev.handover.replication.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;

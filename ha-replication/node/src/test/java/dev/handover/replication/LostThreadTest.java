@@ -1,8 +1,5 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.disk.DiskWriter;
-import dev.handover.replication.internal.node.NodeRuntime;
-import dev.handover.replication.internal.threads.Worker;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,6 +13,9 @@ import dev.handover.HandoverException;
 import dev.handover.Role;
 import dev.handover.replication.TestCluster.Journal;
 import dev.handover.replication.TestCluster.Running;
+import dev.handover.replication.internal.disk.DiskWriter;
+import dev.handover.replication.internal.node.NodeRuntime;
+import dev.handover.replication.internal.threads.Worker;
 import dev.handover.replication.storage.LogStore;
 import java.lang.reflect.Proxy;
 import java.util.Set;

@@ -1,6 +1,5 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.disk.JournaledLogs;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
+import dev.handover.replication.internal.disk.JournaledLogs;
 import dev.handover.replication.storage.FaultyDisk;
 import dev.handover.replication.storage.JournalProbe;
 import dev.handover.replication.storage.StorageOptions;

@@ -1,7 +1,5 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.disk.JournaledLogs;
-import dev.handover.replication.internal.disk.NodeJournal;
 import static dev.handover.replication.TestCluster.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,6 +17,8 @@ import dev.handover.Role;
 import dev.handover.Tier;
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
+import dev.handover.replication.internal.disk.JournaledLogs;
+import dev.handover.replication.internal.disk.NodeJournal;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.storage.FaultyDisk;
 import dev.handover.replication.storage.FaultyDisk.Operation;

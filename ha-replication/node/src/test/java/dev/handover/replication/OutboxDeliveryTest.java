@@ -1,12 +1,12 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.outbox.OutboxDelivery;
-import dev.handover.replication.internal.outbox.OutboxParts;
 import static dev.handover.replication.MailMachine.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
+import dev.handover.replication.internal.outbox.OutboxDelivery;
+import dev.handover.replication.internal.outbox.OutboxParts;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

@@ -1,16 +1,16 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.calls.OutboxAcknowledgement;
-import dev.handover.replication.internal.outbox.OutboxCodec;
-import dev.handover.replication.internal.state.GroupOutbox;
-import dev.handover.replication.internal.state.SnapshotContent;
 import static dev.handover.replication.MailMachine.bytes;
 import static dev.handover.replication.MailMachine.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.replication.Outbox.Message;
+import dev.handover.replication.internal.calls.OutboxAcknowledgement;
+import dev.handover.replication.internal.outbox.OutboxCodec;
 import dev.handover.replication.internal.outbox.OutboxState.Content;
+import dev.handover.replication.internal.state.GroupOutbox;
+import dev.handover.replication.internal.state.SnapshotContent;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Sessions;
 import dev.handover.replication.storage.SnapshotInfo;

@@ -1,6 +1,5 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.values.LeaderRanks;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,6 +18,7 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Running;
+import dev.handover.replication.internal.values.LeaderRanks;
 import dev.handover.replication.protocol.PreferredMoves;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;

@@ -1,7 +1,5 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.calls.MarkedAnswer;
-import dev.handover.replication.internal.state.SessionsCodec;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
@@ -14,6 +12,8 @@ import dev.handover.CommandRejectedException;
 import dev.handover.HandoverException;
 import dev.handover.Role;
 import dev.handover.replication.TestCluster.Running;
+import dev.handover.replication.internal.calls.MarkedAnswer;
+import dev.handover.replication.internal.state.SessionsCodec;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Sessions;
 import dev.handover.replication.storage.StorageOptions;

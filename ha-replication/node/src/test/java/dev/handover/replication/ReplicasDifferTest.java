@@ -1,6 +1,5 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.state.AnswerComparison;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
@@ -13,6 +12,7 @@ import dev.handover.Tier;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.Difference;
 import dev.handover.replication.TestCluster.Running;
+import dev.handover.replication.internal.state.AnswerComparison;
 import dev.handover.replication.storage.StorageOptions;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,13 +1,13 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.node.NodeRuntime;
-import dev.handover.replication.internal.node.Replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Tier;
+import dev.handover.replication.internal.node.NodeRuntime;
+import dev.handover.replication.internal.node.Replica;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.transport.Envelope;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.disk.JournaledLogs;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +9,7 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaFaultedException;
+import dev.handover.replication.internal.disk.JournaledLogs;
 import dev.handover.replication.protocol.LogEntry;
 import java.util.ArrayList;
 import java.util.List;

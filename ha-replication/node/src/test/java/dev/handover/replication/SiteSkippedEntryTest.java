@@ -1,6 +1,5 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.node.Replica;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
@@ -16,6 +15,7 @@ import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.TestCluster.SnapshotJournal;
+import dev.handover.replication.internal.node.Replica;
 import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.replication.recovery.EntrySkip;
 import dev.handover.replication.recovery.RecoveryRefusedException;

@@ -1,6 +1,5 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.site.ReplicaSite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import dev.handover.NotLeaderException;
 import dev.handover.Tier;
 import dev.handover.continuity.Continuity;
 import dev.handover.replication.SiteStatus.State;
+import dev.handover.replication.internal.site.ReplicaSite;
 import dev.handover.replication.site.SiteLink;
 import dev.handover.replication.storage.OfflineLog;
 import java.io.IOException;

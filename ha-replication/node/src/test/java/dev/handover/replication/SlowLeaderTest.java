@@ -1,6 +1,5 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.slowness.TimingReport;
 import static dev.handover.replication.TestCluster.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +11,7 @@ import dev.handover.Tier;
 import dev.handover.continuity.Continuity;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Running;
+import dev.handover.replication.internal.slowness.TimingReport;
 import dev.handover.replication.protocol.Message;
 import java.time.Duration;
 import java.util.ArrayList;

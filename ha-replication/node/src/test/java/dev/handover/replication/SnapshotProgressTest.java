@@ -1,6 +1,5 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.state.Restoring;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.handover.Tier;
+import dev.handover.replication.internal.state.SnapshotRestorer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -59,7 +59,7 @@ class SnapshotProgressTest {
     @Tag(Tier.SYSTEM)
     void shouldSayOnInfoHowFarItIs() throws Exception {
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
-        Logger logger = (Logger) LoggerFactory.getLogger(Restoring.class);
+        Logger logger = (Logger) LoggerFactory.getLogger(SnapshotRestorer.class);
         lines.start();
         try (TestCluster cluster = new TestCluster()) {
             cluster.settings = builder -> builder.snapshotBytes(1L << 30);

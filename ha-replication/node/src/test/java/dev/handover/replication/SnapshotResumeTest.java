@@ -1,6 +1,5 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.transfer.SnapshotSending;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +9,7 @@ import dev.handover.NodeId;
 import dev.handover.Tier;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.SnapshotStep;
+import dev.handover.replication.internal.transfer.SnapshotSender;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.storage.StorageOptions;
 import java.io.DataInputStream;
@@ -162,7 +162,7 @@ class SnapshotResumeTest {
         Await.until("everything is there", () -> b.journal().commands.equals(a.journal().commands));
         Await.until("both steps are told", () -> steps(b).containsAll(
                         List.of(SnapshotStep.RECEIVED, SnapshotStep.INSTALLED)));
-        int window = SnapshotSending.WINDOW_BYTES;
+        int window = SnapshotSender.WINDOW_BYTES;
         assertThat(chunks.offsetsAfter)
                 .isNotEmpty()
                 .as("what was sent and not yet written when it happened is sent again, and no more")

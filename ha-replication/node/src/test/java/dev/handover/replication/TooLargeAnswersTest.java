@@ -1,12 +1,12 @@
 package dev.handover.replication;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.handover.replication.internal.calls.MarkedAnswer;
 import dev.handover.replication.internal.calls.OversizedReply;
 import dev.handover.replication.internal.node.AdminText;
 import dev.handover.replication.internal.state.AnswerComparison;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.handover.replication.protocol.Message.Reply;
 import dev.handover.replication.protocol.Message.Status;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,5 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.node.NodeRuntime;
-import dev.handover.replication.internal.site.SiteDesk;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.bytes;
 
@@ -12,6 +10,8 @@ import dev.handover.Role;
 import dev.handover.replication.SiteStatus.State;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.TestCluster.SnapshotJournal;
+import dev.handover.replication.internal.node.NodeRuntime;
+import dev.handover.replication.internal.site.SiteRequests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -185,7 +185,7 @@ public final class TwoSites implements AutoCloseable {
 
     public Map<String, Object> ask(String id, GroupId group, String request) throws Exception {
         NodeRuntime node = running.get(id).node().runtime();
-        return SiteDesk.done(group, node.replica(group).site(), node.siteStart(), request)
+        return SiteRequests.done(group, node.replica(group).site(), node.siteStart(), request)
                 .get(30, TimeUnit.SECONDS);
     }
 

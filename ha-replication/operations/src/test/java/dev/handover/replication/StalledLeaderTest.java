@@ -1,6 +1,5 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.threads.PauseWatch;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
@@ -15,6 +14,7 @@ import dev.handover.ops.OpsGroup;
 import dev.handover.ops.OpsLevel;
 import dev.handover.ops.OpsModel;
 import dev.handover.replication.TestCluster.Running;
+import dev.handover.replication.internal.threads.PauseDetector;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -111,7 +111,7 @@ class StalledLeaderTest {
         a.log().submit(bytes("one")).get(20, TimeUnit.SECONDS);
         cluster.store.reachable(false);
         a.log().submit(bytes("two")).get(20, TimeUnit.SECONDS);
-        a.node().runtime().pauses().beat(System.nanoTime(), System.currentTimeMillis() + PauseWatch.LONG_MILLIS);
+        a.node().runtime().pauses().beat(System.nanoTime(), System.currentTimeMillis() + PauseDetector.LONG_MILLIS);
         long committed = a.log().status().commitIndex();
         a.log().submit(bytes("three"));
         Await.until("it is noticed", () -> a.log().status().stalled() != null);

@@ -4,15 +4,15 @@ import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.internal.HostedStateMachine.Host;
-import dev.handover.shared.LimitDesk.Mode;
-import dev.handover.shared.LimitDesk.Share;
+import dev.handover.shared.LimitReporter.Mode;
+import dev.handover.shared.LimitReporter.Share;
 import dev.handover.timing.Timers;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** The replica of a shared state, as its rate limits see it. Any thread. */
-final class LimitGroup implements LimitDesk.Group {
+final class LimitGroup implements LimitReporter.Group {
     /** How long the replica's status is used, because each permit needs it. */
     private static final long STATUS_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 

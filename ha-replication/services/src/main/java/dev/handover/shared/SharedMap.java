@@ -236,7 +236,7 @@ public final class SharedMap<K, V> {
      */
     @SuppressWarnings("unchecked") // keys are text
     public Registration onChange(Consumer<Change<K, V>> listener) {
-        return ChangeWatch.start(
+        return ChangeNotifier.start(
                 machine,
                 name,
                 this::decode,

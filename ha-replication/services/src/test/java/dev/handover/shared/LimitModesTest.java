@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.RedundancyException;
 import dev.handover.replication.Command;
-import dev.handover.shared.LimitDesk.Mode;
+import dev.handover.shared.LimitReporter.Mode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,9 +27,9 @@ class LimitModesTest {
     private long now;
     private long commands;
 
-    private final class Instance implements LimitDesk.Group {
+    private final class Instance implements LimitReporter.Group {
         final long origin = -now - 12_345;
-        final LimitDesk desk = new LimitDesk(this);
+        final LimitReporter desk = new LimitReporter(this);
         final int rank;
         Mode mode;
         boolean confirmed = true;
@@ -76,8 +76,8 @@ class LimitModesTest {
         }
 
         @Override
-        public LimitDesk.Share share(long nanos) {
-            return new LimitDesk.Share(mode, 3, rank, origin);
+        public LimitReporter.Share share(long nanos) {
+            return new LimitReporter.Share(mode, 3, rank, origin);
         }
 
         @Override

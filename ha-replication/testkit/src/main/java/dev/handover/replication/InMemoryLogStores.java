@@ -1,8 +1,8 @@
 package dev.handover.replication;
 
-import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.RecoveredReplica;
 import dev.handover.replication.protocol.RecoveredReplica.EpochStart;

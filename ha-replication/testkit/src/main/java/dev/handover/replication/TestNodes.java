@@ -1,10 +1,10 @@
 package dev.handover.replication;
 
+import dev.handover.GroupId;
+import dev.handover.NodeId;
 import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.internal.node.Replica;
 import dev.handover.replication.internal.threads.Worker;
-import dev.handover.GroupId;
-import dev.handover.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

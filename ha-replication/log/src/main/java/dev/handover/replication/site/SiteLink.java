@@ -44,7 +44,7 @@ public final class SiteLink {
     private final Supplying supplying;
     private final Beginning beginning;
     private final GivingWay givingWay;
-    private final Parting parting;
+    private final ForkPoint parting;
     /** W7: nodes of this site whose question is answered when the log is durable. */
     private final Map<NodeId, Long> freezers = new TreeMap<>();
 
@@ -73,7 +73,7 @@ public final class SiteLink {
         supplying = new Supplying(state);
         beginning = new Beginning(state, copying);
         givingWay = new GivingWay(state);
-        parting = new Parting(state);
+        parting = new ForkPoint(state);
     }
 
     /** Returns whether the replica has started, and has not stopped. Until then, the link ignores messages. */

@@ -13,7 +13,7 @@
  * W8 Giving way. A site that hears the other one serve in a later turn serves nothing, and follows with a new log
  *    (`GivingWay`).
  * W9 Return. After all its replicas were away, a site waits up to ten seconds for the other one's answer (`GivingWay`).
- * W10 Stragglers. A replica that has copied more than its site took over neither acknowledges nor reads (`Parting`).
+ * W10 Stragglers. A replica that has copied more than its site took over neither acknowledges nor reads (`ForkPoint`).
  */
 /**
  * Internal: the link between two sites. The configuration of a following site names the replica {@code other-site} as

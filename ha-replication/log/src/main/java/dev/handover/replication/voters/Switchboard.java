@@ -13,7 +13,7 @@ final class Switchboard implements ClusterGate.Listener {
     record Parts(
             RegisterClient client,
             VoterMembers members,
-            VoterWatch watch,
+            VoterMonitor watch,
             VoterClocks clocks,
             @Nullable VoterThread voter) {}
 

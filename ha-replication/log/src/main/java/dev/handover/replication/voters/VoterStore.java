@@ -66,7 +66,7 @@ public final class VoterStore implements ConfigurationStore {
     private final RegisterClient client;
     private final VoterMembers members;
     private final VoterRecords records;
-    private final VoterWatch watch;
+    private final VoterMonitor watch;
     private final Switchboard board;
     private final ClusterGate gate;
     private final @Nullable VoterThread voter;
@@ -93,7 +93,7 @@ public final class VoterStore implements ConfigurationStore {
         gate = board.gate();
         client = new RegisterClient(self, board::send);
         members = new VoterMembers(self, voters, board::send, client::run);
-        watch = new VoterWatch(self, voters, client::run);
+        watch = new VoterMonitor(self, voters, client::run);
         VoterClocks clocks = new VoterClocks(watch::status, board::send, client::run);
         records = new VoterRecords(client, clocks);
         client.afterTurns(watch::look);

@@ -23,7 +23,7 @@ class VoterReasonsTest {
             ALL.stream().map(node -> new VoterList.Seat(node, file(node))).toList(),
             List.of());
 
-    private VoterWatch watch = new VoterWatch(A, ALL, Runnable::run);
+    private VoterMonitor watch = new VoterMonitor(A, ALL, Runnable::run);
 
     private static UUID file(NodeId node) {
         return new UUID(1, node.value().charAt(0));
@@ -61,7 +61,7 @@ class VoterReasonsTest {
 
     @Test
     void shouldNotBlameVotersForTheOutdatedListOfATool() {
-        watch = new VoterWatch(NodeId.of(NodeId.TOOL + ".1"), List.of(A, B, NodeId.of("x")), Runnable::run);
+        watch = new VoterMonitor(NodeId.of(NodeId.TOOL + ".1"), List.of(A, B, NodeId.of("x")), Runnable::run);
         hear(A, file(A), LIST, true);
         hear(B, file(B), LIST, false);
         assertThat(status(LIST).missing().get(C)).contains("is not in the list that was given (--voters)");

@@ -1,13 +1,13 @@
 package dev.handover.replication.internal.calls;
 
+import dev.handover.OverloadedException;
+import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.threads.Answer;
 import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.SpareThreads;
 import dev.handover.replication.internal.threads.Task;
 import dev.handover.replication.internal.threads.Worker;
 import dev.handover.replication.internal.values.Copies;
-import dev.handover.OverloadedException;
-import dev.handover.logging.Loggers;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

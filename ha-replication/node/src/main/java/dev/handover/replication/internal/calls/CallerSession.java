@@ -42,22 +42,19 @@ public final class CallerSession {
     public long toldAnsweredBelow;
 
     /** The command that opens the session, while it is in progress. */
-    public @Nullable
-    Submission opening;
+    public @Nullable Submission opening;
 
     /** When the session was last known to exist, by this node's clock. */
     public long aliveNanos;
 
     /** Unanswered commands, oldest first. Commands of the same session id have ascending sequence numbers. */
-    public @Nullable
-    Submission first;
+    public @Nullable Submission first;
 
     @Nullable
     Submission last;
 
     /** All commands before this one were sent; null if all commands were. */
-    public @Nullable
-    Submission firstUnsent;
+    public @Nullable Submission firstUnsent;
 
     /** Number of commands that were sent and are not answered. */
     public int underWay;

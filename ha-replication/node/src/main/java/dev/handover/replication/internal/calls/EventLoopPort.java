@@ -1,9 +1,9 @@
 package dev.handover.replication.internal.calls;
 
+import dev.handover.logging.Loggers;
 import dev.handover.replication.CommandCallback;
 import dev.handover.replication.internal.threads.Answer;
 import dev.handover.replication.internal.threads.NodeLoop;
-import dev.handover.logging.Loggers;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;

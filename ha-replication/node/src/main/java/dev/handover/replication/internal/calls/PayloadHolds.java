@@ -98,8 +98,7 @@ public final class PayloadHolds {
      * Called when entries are about to be sent. Returns what to run when they have been copied, or null if nothing has
      * to be run.
      */
-    public @Nullable
-    Runnable sending(List<LogEntry> entries) {
+    public @Nullable Runnable sending(List<LogEntry> entries) {
         PayloadBlock last = null;
         for (int i = 0; i < entries.size(); i++) {
             last = hold(entries.get(i).memory(), last, sent);

@@ -1,11 +1,11 @@
 package dev.handover.replication.internal.calls;
 
-import dev.handover.replication.CommandCallback;
-import dev.handover.replication.internal.threads.Answer;
-import dev.handover.replication.internal.threads.Task;
 import dev.handover.CommandRejectedException;
 import dev.handover.NodeId;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.CommandCallback;
+import dev.handover.replication.internal.threads.Answer;
+import dev.handover.replication.internal.threads.Task;
 import dev.handover.replication.protocol.Effect.Rejection;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.PayloadMemory;
@@ -98,8 +98,7 @@ public final class Submission extends Task implements Origin, Proposed {
     public boolean forwarded;
 
     /** Node to which the command was sent; null if it was proposed here. */
-    public @Nullable
-    NodeId sentTo;
+    public @Nullable NodeId sentTo;
 
     /** Whether the command was answered or will never be. It is then in no list. */
     public boolean resolved;
@@ -110,17 +109,15 @@ public final class Submission extends Task implements Origin, Proposed {
     @Nullable
     Submission previousInSession;
 
-    public @Nullable
-    Submission nextInSession;
+    public @Nullable Submission nextInSession;
 
-    public @Nullable
-    Submission previousDue;
+    public @Nullable Submission previousDue;
 
-    public @Nullable
-    Submission nextDue;
+    public @Nullable Submission nextDue;
 
     /** Creates a submission without a payload, which must be set before anything else. */
-    public Submission(CallerSession session, LogEntry.Kind kind, long deadlineNanos, @Nullable CommandCallback callback) {
+    public Submission(
+            CallerSession session, LogEntry.Kind kind, long deadlineNanos, @Nullable CommandCallback callback) {
         this.session = session;
         opens = kind == LogEntry.Kind.OPEN_SESSION;
         this.deadlineNanos = deadlineNanos;
@@ -179,8 +176,7 @@ public final class Submission extends Task implements Origin, Proposed {
         }
     }
 
-    public @Nullable
-    Rejection refusal() {
+    public @Nullable Rejection refusal() {
         return refusal == NONE ? null : REFUSALS[refusal];
     }
 

@@ -1,13 +1,5 @@
 package dev.handover.replication.internal.context;
 
-import dev.handover.replication.internal.calls.Applier;
-import dev.handover.replication.internal.disk.DiskWriter;
-import dev.handover.replication.internal.history.HistorySearch;
-import dev.handover.replication.internal.history.SiteStart;
-import dev.handover.replication.internal.threads.NodeLoop;
-import dev.handover.replication.internal.threads.PauseWatch;
-import dev.handover.replication.internal.threads.SnapshotThread;
-import dev.handover.replication.internal.values.NodeOptions;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.archive.Archiver;
@@ -15,6 +7,14 @@ import dev.handover.continuity.FailoverRecorder;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.StoreDescription;
 import dev.handover.event.EventBus;
+import dev.handover.replication.internal.calls.Applier;
+import dev.handover.replication.internal.disk.DiskWriter;
+import dev.handover.replication.internal.history.HistorySearch;
+import dev.handover.replication.internal.history.SiteStart;
+import dev.handover.replication.internal.threads.NodeLoop;
+import dev.handover.replication.internal.threads.PauseDetector;
+import dev.handover.replication.internal.threads.SnapshotThread;
+import dev.handover.replication.internal.values.NodeOptions;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -73,7 +73,7 @@ public interface NodeContext {
     long wallClockMillis();
 
     /** Detects pauses of the process. */
-    PauseWatch pauses();
+    PauseDetector pauses();
 
     /**
      * Returns whether this node was registered, which shows that no other process had its id and one of its groups at

@@ -55,8 +55,7 @@ public final class ReadRequest<T> extends Task implements Applier.Question {
      * Returns whether the lease on which the read relies is still valid; null if the read was confirmed otherwise.
      * Belongs to the applier.
      */
-    public @Nullable
-    BooleanSupplier lease;
+    public @Nullable BooleanSupplier lease;
 
     /** Whether the read was confirmed, and waits only for the state machine. Belongs to the event loop. */
     public boolean confirmed;

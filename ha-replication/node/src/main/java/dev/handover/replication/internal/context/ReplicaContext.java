@@ -1,15 +1,15 @@
 package dev.handover.replication.internal.context;
 
-import dev.handover.replication.GroupStatus;
-import dev.handover.replication.internal.disk.LogWrites;
-import dev.handover.replication.internal.values.Standing;
-import dev.handover.replication.internal.values.StoreProblem;
 import dev.handover.GroupId;
 import dev.handover.HandoverException;
 import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
 import dev.handover.ReplicaId;
 import dev.handover.event.HaEvent;
+import dev.handover.replication.GroupStatus;
+import dev.handover.replication.internal.disk.LogWrites;
+import dev.handover.replication.internal.values.Standing;
+import dev.handover.replication.internal.values.StoreProblem;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.storage.LogStore;

@@ -1,7 +1,7 @@
 package dev.handover.replication.internal.context;
 
-import dev.handover.replication.SnapshotStatus;
 import dev.handover.NodeId;
+import dev.handover.replication.SnapshotStatus;
 import dev.handover.replication.storage.SnapshotInfo;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,10 +1,10 @@
 package dev.handover.replication.internal.disk;
 
+import dev.handover.io.IoErrors;
+import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.Task;
 import dev.handover.replication.internal.threads.Worker;
-import dev.handover.io.IoErrors;
-import dev.handover.logging.Loggers;
 import dev.handover.replication.protocol.Effect;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.LogEntry;
@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 /**
  * The only thread that writes to the disk for all groups of a node. It takes all waiting tasks, executes them in order,
  * and syncs each log once. Meanwhile, the next batch gathers (group commit). The logs of several groups are synced in
- * parallel ({@link Forces}). When many groups are written to continuously, their logs are synced together in a journal
+ * parallel ({@link ParallelSync}). When many groups are written to continuously, their logs are synced together in a journal
  * ({@link JournaledLogs}).
  */
 public final class DiskWriter extends Worker {
@@ -73,17 +73,17 @@ public final class DiskWriter extends Worker {
     private volatile Optional<String> spaceProblem = Optional.empty();
 
     private final NodeLoop loop;
-    private final Forces forces;
+    private final ParallelSync forces;
     private final Journals journals;
     private final JournaledLogs journaled;
-    private final DirectoryWatch directories = new DirectoryWatch();
+    private final DirectoryCheck directories = new DirectoryCheck();
     private final ArchiveBacklog backlog;
 
     /** @param backlogBytes size limit for log entries that are kept only until they are archived */
     public DiskWriter(String name, NodeLoop loop, Journals journals, long backlogBytes) {
         super(name);
         backlog = new ArchiveBacklog(backlogBytes);
-        forces = new Forces(name);
+        forces = new ParallelSync(name);
         this.journals = journals;
         journaled = new JournaledLogs(new NodeJournal(name, journals, this::tryRun));
         this.loop = loop;
@@ -500,7 +500,7 @@ public final class DiskWriter extends Worker {
         }
         end(
                 volume,
-                DirectoryWatch.absence(volume)
+                DirectoryCheck.absence(volume)
                         .<Event>map(Event.DataLost::new)
                         .orElseGet(() -> e instanceof OutOfMemoryError
                                 ? new Event.DataLost(

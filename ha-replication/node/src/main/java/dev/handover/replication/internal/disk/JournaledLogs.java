@@ -31,7 +31,7 @@ public final class JournaledLogs {
     private static final double SETTLED_AT = 0.9;
 
     /** Number of logs that are synced in parallel with a frame, because the device completes their flushes together. */
-    private static final int AT_ONCE = Forces.AT_ONCE - 1;
+    private static final int AT_ONCE = ParallelSync.AT_ONCE - 1;
 
     /** Maximal number of bytes that all logs of the journal keep in memory, unless each of them has the minimum. */
     static final int HELD_BACK_BY_ALL = 64 << 20;

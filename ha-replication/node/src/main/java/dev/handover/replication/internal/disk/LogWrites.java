@@ -1,7 +1,7 @@
 package dev.handover.replication.internal.disk;
 
-import dev.handover.replication.internal.values.Standing;
 import dev.handover.ReplicaId;
+import dev.handover.replication.internal.values.Standing;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.storage.Journal;

@@ -1,12 +1,12 @@
 package dev.handover.replication.internal.history;
 
-import dev.handover.replication.internal.values.OtherSite;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.values.OtherSite;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.site.Report;
 import dev.handover.replication.site.SiteCodec;

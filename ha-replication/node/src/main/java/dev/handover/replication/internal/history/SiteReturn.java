@@ -57,8 +57,7 @@ public final class SiteReturn {
      *
      * @param directory of the replica
      */
-    public @Nullable
-    String whyLeft(GroupId group, RecoveredReplica log, Path directory) throws IOException {
+    public @Nullable String whyLeft(GroupId group, RecoveredReplica log, Path directory) throws IOException {
         if (log.lineage() == null) {
             return null;
         }

@@ -1,7 +1,5 @@
 package dev.handover.replication.internal.node;
 
-import dev.handover.replication.internal.threads.Answer;
-import dev.handover.replication.internal.values.Standing;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.HandoverException;
@@ -13,6 +11,8 @@ import dev.handover.TransferRefusedException;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.MemberAttributes;
 import dev.handover.event.HaEvent;
+import dev.handover.replication.internal.threads.Answer;
+import dev.handover.replication.internal.values.Standing;
 import dev.handover.timing.Timers;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,25 +1,5 @@
 package dev.handover.replication.internal.node;
 
-import dev.handover.replication.StateMachine;
-import dev.handover.replication.internal.calls.Applier;
-import dev.handover.replication.internal.disk.DiskWriter;
-import dev.handover.replication.internal.disk.OpeningLog;
-import dev.handover.replication.internal.history.HistorySearch;
-import dev.handover.replication.internal.history.SitePeers;
-import dev.handover.replication.internal.history.SiteStart;
-import dev.handover.replication.internal.replica.ArchivedReplica;
-import dev.handover.replication.internal.site.ReplicaSite;
-import dev.handover.replication.internal.slowness.SlownessWatch;
-import dev.handover.replication.internal.status.EventLog;
-import dev.handover.replication.internal.store.CommitAnswers;
-import dev.handover.replication.internal.threads.LastWords;
-import dev.handover.replication.internal.threads.NodeLoop;
-import dev.handover.replication.internal.threads.PauseWatch;
-import dev.handover.replication.internal.threads.SnapshotThread;
-import dev.handover.replication.internal.threads.Worker;
-import dev.handover.replication.internal.values.NodeOptions;
-import dev.handover.replication.internal.values.OtherSite;
-import dev.handover.replication.internal.values.SharedResources;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -37,6 +17,26 @@ import dev.handover.coordination.StoreDescription;
 import dev.handover.event.EventBus;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.StateMachine;
+import dev.handover.replication.internal.calls.Applier;
+import dev.handover.replication.internal.disk.DiskWriter;
+import dev.handover.replication.internal.disk.OpeningLog;
+import dev.handover.replication.internal.history.HistorySearch;
+import dev.handover.replication.internal.history.SitePeers;
+import dev.handover.replication.internal.history.SiteStart;
+import dev.handover.replication.internal.replica.ArchivedReplica;
+import dev.handover.replication.internal.site.ReplicaSite;
+import dev.handover.replication.internal.slowness.SlownessMonitor;
+import dev.handover.replication.internal.status.EventLog;
+import dev.handover.replication.internal.store.CommitAnswers;
+import dev.handover.replication.internal.threads.FatalErrorReport;
+import dev.handover.replication.internal.threads.NodeLoop;
+import dev.handover.replication.internal.threads.PauseDetector;
+import dev.handover.replication.internal.threads.SnapshotThread;
+import dev.handover.replication.internal.threads.Worker;
+import dev.handover.replication.internal.values.NodeOptions;
+import dev.handover.replication.internal.values.OtherSite;
+import dev.handover.replication.internal.values.SharedResources;
 import dev.handover.replication.protocol.FeatureLevels;
 import dev.handover.replication.protocol.PreferredMoves;
 import dev.handover.replication.recovery.CommittedPosition;
@@ -64,7 +64,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** What the groups of one node share: threads, transport and configuration store. Any thread. */
-public final class NodeRuntime implements SlownessWatch.Host {
+public final class NodeRuntime implements SlownessMonitor.Host {
     /** Opens the log of a group. */
     @FunctionalInterface
     public interface LogStores {
@@ -86,8 +86,8 @@ public final class NodeRuntime implements SlownessWatch.Host {
     private final NodeLoop loop;
     private final DiskWriter disk;
     private final Applier applier;
-    private final StoreWatch storeWatch = new StoreWatch(this);
-    private final PauseWatch pauses = new PauseWatch(System.nanoTime(), System.currentTimeMillis());
+    private final StoreMonitor storeWatch = new StoreMonitor(this);
+    private final PauseDetector pauses = new PauseDetector(System.nanoTime(), System.currentTimeMillis());
     private final CommitAnswers commitAnswers;
     private final NodeIdCheck idCheck = new NodeIdCheck(this);
     private final Peers peers;
@@ -97,14 +97,14 @@ public final class NodeRuntime implements SlownessWatch.Host {
     private final @Nullable Archiver archiver;
     private final PreferredMoves preferredMoves = new PreferredMoves();
     private final NodeDrain drains = new NodeDrain(this);
-    private final SlownessWatch slowness = new SlownessWatch(this);
+    private final SlownessMonitor slowness = new SlownessMonitor(this);
     private final Map<GroupId, Replica> replicas = new ConcurrentHashMap<>();
     /** The same replicas, as an array that can be read without allocating memory. */
     private volatile Replica[] joined = {};
 
     private final Object membership = new Object();
     private final NodeShutdown shutdown = new NodeShutdown(this);
-    private final LastWords lastWords;
+    private final FatalErrorReport lastWords;
     private volatile boolean draining;
     private @Nullable Registration memberWatch;
     private volatile @Nullable LongSupplier wallClock;
@@ -128,7 +128,7 @@ public final class NodeRuntime implements SlownessWatch.Host {
         this.configurationStore = configurationStore;
         this.directory = directory;
         this.logStores = logStores;
-        lastWords = new LastWords(self);
+        lastWords = new FatalErrorReport(self);
         String name = "handover-" + self;
         events = new EventBus(name);
         recorder = new FailoverRecorder(self, options.continuityTargets(), directory);
@@ -204,7 +204,7 @@ public final class NodeRuntime implements SlownessWatch.Host {
 
     /** Refuses all requests, and reports the reason on the standard error output. Needs no memory. */
     private void stopWithoutMemory() {
-        refuseAll(LastWords.NO_MEMORY);
+        refuseAll(FatalErrorReport.NO_MEMORY);
         lastWords.say();
     }
 
@@ -297,12 +297,12 @@ public final class NodeRuntime implements SlownessWatch.Host {
         return applier;
     }
 
-    public StoreWatch storeWatch() {
+    public StoreMonitor storeWatch() {
         return storeWatch;
     }
 
     @Override
-    public PauseWatch pauses() {
+    public PauseDetector pauses() {
         return pauses;
     }
 
@@ -342,8 +342,7 @@ public final class NodeRuntime implements SlownessWatch.Host {
         return replicas.values();
     }
 
-    public @Nullable
-    Replica replica(GroupId group) {
+    public @Nullable Replica replica(GroupId group) {
         return replicas.get(group);
     }
 
@@ -374,7 +373,7 @@ public final class NodeRuntime implements SlownessWatch.Host {
     }
 
     /** Returns what compares the speed of this node with that of the others. */
-    public SlownessWatch slowness() {
+    public SlownessMonitor slowness() {
         return slowness;
     }
 

@@ -1,12 +1,12 @@
 package dev.handover.replication.internal.node;
 
-import dev.handover.replication.internal.replica.LeaderWork;
-import dev.handover.replication.internal.threads.ClosingThread;
-import dev.handover.replication.internal.values.SharedResources;
 import dev.handover.GroupId;
 import dev.handover.LastCopyException;
 import dev.handover.archive.Archiver;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.replica.LeaderWork;
+import dev.handover.replication.internal.threads.ClosingThread;
+import dev.handover.replication.internal.values.SharedResources;
 import dev.handover.timing.Timers;
 import java.time.Duration;
 import java.util.ArrayList;

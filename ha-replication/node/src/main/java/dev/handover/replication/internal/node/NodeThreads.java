@@ -1,17 +1,17 @@
 package dev.handover.replication.internal.node;
 
+import dev.handover.GroupId;
+import dev.handover.archive.ArchiveSettings;
+import dev.handover.event.EventBus;
 import dev.handover.replication.internal.calls.Applier;
-import dev.handover.replication.internal.calls.CallbackWatch;
+import dev.handover.replication.internal.calls.CallbackWatchdog;
 import dev.handover.replication.internal.disk.DiskWriter;
-import dev.handover.replication.internal.replica.Rehearsing;
+import dev.handover.replication.internal.replica.FailoverWarmUp;
 import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.SnapshotThread;
 import dev.handover.replication.internal.threads.Worker;
 import dev.handover.replication.internal.values.NodeOptions;
 import dev.handover.replication.internal.values.OtherSite;
-import dev.handover.GroupId;
-import dev.handover.archive.ArchiveSettings;
-import dev.handover.event.EventBus;
 import dev.handover.replication.storage.Journals;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -27,10 +27,10 @@ final class NodeThreads {
     private final NodeLoop loop;
     private final DiskWriter disk;
     private final Applier applier;
-    private final CallbackWatch callbackWatch;
+    private final CallbackWatchdog callbackWatch;
     private final SnapshotThread snapshots;
     private final SnapshotThread transfers;
-    private final Rehearsing rehearsing;
+    private final FailoverWarmUp rehearsing;
 
     /**
      * Creates the threads; {@link #start} starts them.
@@ -56,10 +56,10 @@ final class NodeThreads {
                 options.otherSite() == null ? 0 : OtherSite.BACKLOG_BYTES);
         disk = new DiskWriter(name + "-disk", loop, journals, backlogBytes);
         applier = new Applier(name + "-apply", loop);
-        callbackWatch = new CallbackWatch(applier, events, options.commandTimeout());
+        callbackWatch = new CallbackWatchdog(applier, events, options.commandTimeout());
         snapshots = new SnapshotThread(name + "-snapshot", 500, lookAtSnapshots);
         transfers = new SnapshotThread(name + "-transfer", 10, lookAtTransfers);
-        rehearsing = new Rehearsing(name + "-rehearsal", options.protocol());
+        rehearsing = new FailoverWarmUp(name + "-rehearsal", options.protocol());
     }
 
     /**

@@ -1,12 +1,5 @@
 package dev.handover.replication.internal.node;
 
-import dev.handover.replication.internal.history.HistorySearch;
-import dev.handover.replication.internal.history.SitePeers;
-import dev.handover.replication.internal.store.VoterLink;
-import dev.handover.replication.internal.threads.NodeLoop;
-import dev.handover.replication.internal.threads.Task;
-import dev.handover.replication.internal.threads.Worker;
-import dev.handover.replication.internal.values.LeaderRanks;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
@@ -14,6 +7,13 @@ import dev.handover.Role;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.StoreDescription;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.history.HistorySearch;
+import dev.handover.replication.internal.history.SitePeers;
+import dev.handover.replication.internal.store.VoterLink;
+import dev.handover.replication.internal.threads.NodeLoop;
+import dev.handover.replication.internal.threads.Task;
+import dev.handover.replication.internal.threads.Worker;
+import dev.handover.replication.internal.values.LeaderRanks;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message;
@@ -108,7 +108,7 @@ public final class Peers implements TransportListener {
     }
 
     private final NodeRuntime node;
-    private final AdminDesk desk;
+    private final AdminRequests desk;
     private final VoterLink voters;
     private final HistorySearch histories;
     private final @Nullable SitePeers site;
@@ -131,7 +131,7 @@ public final class Peers implements TransportListener {
 
     Peers(NodeRuntime node) {
         this.node = node;
-        desk = new AdminDesk(node);
+        desk = new AdminRequests(node);
         site = node.sitePeers();
         voters = new VoterLink(node.configurationStore(), node.self(), node.transport(), node::replicas);
         histories = new HistorySearch(

@@ -1,10 +1,5 @@
 package dev.handover.replication.internal.node;
 
-import dev.handover.replication.GroupStatus;
-import dev.handover.replication.SiteStatus;
-import dev.handover.replication.internal.site.ReplicaSite;
-import dev.handover.replication.internal.values.OtherSite;
-import dev.handover.replication.internal.values.Standing;
 import dev.handover.Configuration;
 import dev.handover.Expiring;
 import dev.handover.GroupId;
@@ -13,6 +8,11 @@ import dev.handover.archive.ArchiveStatus;
 import dev.handover.continuity.ProfileHost;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
+import dev.handover.replication.GroupStatus;
+import dev.handover.replication.SiteStatus;
+import dev.handover.replication.internal.site.ReplicaSite;
+import dev.handover.replication.internal.values.OtherSite;
+import dev.handover.replication.internal.values.Standing;
 import dev.handover.replication.protocol.FollowerStatus;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -1,7 +1,18 @@
 package dev.handover.replication.internal.node;
 
+import dev.handover.GroupId;
+import dev.handover.HandoverException;
+import dev.handover.NodeId;
+import dev.handover.NotLeaderException;
+import dev.handover.ReplicaClosedException;
+import dev.handover.ReplicaId;
+import dev.handover.Role;
+import dev.handover.archive.NewestEntries;
+import dev.handover.event.HaEvent;
+import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.StateMachine;
+import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.internal.calls.Admission;
 import dev.handover.replication.internal.calls.Completions;
 import dev.handover.replication.internal.calls.MarkedAnswer;
@@ -13,7 +24,7 @@ import dev.handover.replication.internal.history.SitePeers;
 import dev.handover.replication.internal.replica.ArchivedReplica;
 import dev.handover.replication.internal.replica.EffectExecutor;
 import dev.handover.replication.internal.replica.ReplicaShutdown;
-import dev.handover.replication.internal.replica.Stopping;
+import dev.handover.replication.internal.replica.StopSequence;
 import dev.handover.replication.internal.requests.Commands;
 import dev.handover.replication.internal.requests.CoreSteps;
 import dev.handover.replication.internal.requests.DiskRoom;
@@ -25,10 +36,10 @@ import dev.handover.replication.internal.requests.Requests;
 import dev.handover.replication.internal.requests.Transfers;
 import dev.handover.replication.internal.site.ReplicaSite;
 import dev.handover.replication.internal.site.ReplicaSiteHost;
-import dev.handover.replication.internal.slowness.SlownessWatch;
+import dev.handover.replication.internal.slowness.SlownessMonitor;
 import dev.handover.replication.internal.state.GroupApplier;
-import dev.handover.replication.internal.status.StandingNews;
 import dev.handover.replication.internal.status.StatusBoard;
+import dev.handover.replication.internal.status.StatusListeners;
 import dev.handover.replication.internal.store.ConfigurationStoreClient;
 import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.Task;
@@ -38,17 +49,6 @@ import dev.handover.replication.internal.transfer.SnapshotTransfer;
 import dev.handover.replication.internal.values.SpareSupport;
 import dev.handover.replication.internal.values.Standing;
 import dev.handover.replication.internal.values.StoreProblem;
-import dev.handover.GroupId;
-import dev.handover.HandoverException;
-import dev.handover.NodeId;
-import dev.handover.NotLeaderException;
-import dev.handover.ReplicaClosedException;
-import dev.handover.ReplicaId;
-import dev.handover.Role;
-import dev.handover.archive.NewestEntries;
-import dev.handover.event.HaEvent;
-import dev.handover.logging.Loggers;
-import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.protocol.Beats;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.LogEntry;
@@ -83,8 +83,8 @@ public final class Replica
                 GroupApplier.Owner,
                 Commands.Owner,
                 ConfigurationStoreClient.Owner,
-                Stopping.Owner,
-                SlownessWatch.Group,
+                StopSequence.Owner,
+                SlownessMonitor.Group,
                 ReplicaSiteHost.Owner,
                 ReplicaShutdown.Owner {
     private static final Logger LOG = Loggers.of(Replica.class);
@@ -119,7 +119,7 @@ public final class Replica
     private final GroupApplier applied;
     private final SnapshotExchange snapshots;
     private final StatusBoard board;
-    private final StandingNews news;
+    private final StatusListeners news;
 
     private final Admission admission;
     private final Completions completions = new Completions();
@@ -131,7 +131,7 @@ public final class Replica
     private final NewestEntries forArchive = new NewestEntries();
     private final Transfers leadershipTransfers;
     private final MemberChanges memberChanges;
-    private final Stopping stopping;
+    private final StopSequence stopping;
     private final ReplicaShutdown shutdown;
     private final @Nullable ReplicaSite site;
 
@@ -167,7 +167,7 @@ public final class Replica
         snapshots = new SnapshotExchange(this, core);
         board = new StatusBoard(
                 this, completions, (needsState, deadlineNanos) -> reads().ask(needsState, deadlineNanos));
-        news = new StandingNews(this, board);
+        news = new StatusListeners(this, board);
         store.snapshots().list().stream().findFirst().ifPresent(board.snapshots()::found);
         admission = new Admission(node.options().maxPending(), node.options().maxPendingBytes());
         replies = new ReplySender(this, node.maxMessageBytes());
@@ -176,7 +176,7 @@ public final class Replica
         requests = new Requests(this, applied, forArchive);
         leadershipTransfers = new Transfers(this, node.options(), completions);
         memberChanges = new MemberChanges(this, node.options(), completions);
-        stopping = new Stopping(this, node.options());
+        stopping = new StopSequence(this, node.options());
         shutdown = new ReplicaShutdown(this, news, stopping);
         effects = new EffectExecutor(
                 this,
@@ -235,8 +235,7 @@ public final class Replica
     }
 
     /** Returns the state machine if it is one of the library. */
-    public @Nullable
-    HostedStateMachine hosted() {
+    public @Nullable HostedStateMachine hosted() {
         return hosted;
     }
 
@@ -254,7 +253,7 @@ public final class Replica
     }
 
     /** Returns the part that notifies listeners of changes. Any thread. */
-    public StandingNews news() {
+    public StatusListeners news() {
         return news;
     }
 
@@ -285,8 +284,7 @@ public final class Replica
      * Returns the exception for callers if this node was removed from the group, see {@code Refusals.removal}. Any
      * thread.
      */
-    public @Nullable
-    HandoverException removal() {
+    public @Nullable HandoverException removal() {
         return refusals.removal();
     }
 
@@ -748,8 +746,7 @@ public final class Replica
     // ---- the other site
 
     /** Returns the link to the other site; null if there is none. Any thread. */
-    public @Nullable
-    ReplicaSite site() {
+    public @Nullable ReplicaSite site() {
         return site;
     }
 

@@ -1,12 +1,12 @@
 package dev.handover.replication.internal.outbox;
 
-import dev.handover.replication.internal.values.Copies;
 import dev.handover.GroupId;
 import dev.handover.Registration;
 import dev.handover.io.SystemExit;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.Outbox.Message;
 import dev.handover.replication.Outbox.Sender;
+import dev.handover.replication.internal.values.Copies;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -1,10 +1,10 @@
 package dev.handover.replication.internal.outbox;
 
-import dev.handover.replication.Outbox;
-import dev.handover.replication.internal.values.Copies;
 import dev.handover.CommandRejectedException;
+import dev.handover.replication.Outbox;
 import dev.handover.replication.Outbox.Backlog;
 import dev.handover.replication.Outbox.Message;
+import dev.handover.replication.internal.values.Copies;
 import dev.handover.replication.site.Turns;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,14 +1,14 @@
 package dev.handover.replication.internal.replica;
 
-import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.internal.values.OtherSite;
-import dev.handover.replication.internal.values.Standing;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.archive.ArchiveSource;
 import dev.handover.archive.NewestEntries;
+import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.internal.values.OtherSite;
+import dev.handover.replication.internal.values.Standing;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.storage.SnapshotStore;
 import java.io.IOException;
@@ -30,7 +30,8 @@ public final class ArchivedReplica implements ArchiveSource {
     private final LongSupplier commitIndex;
     private final LongSupplier lastIndex;
 
-    public ArchivedReplica(ReplicaContext replica, NewestEntries newest, LongSupplier commitIndex, LongSupplier lastIndex) {
+    public ArchivedReplica(
+            ReplicaContext replica, NewestEntries newest, LongSupplier commitIndex, LongSupplier lastIndex) {
         this.replica = replica;
         this.newest = newest;
         this.commitIndex = commitIndex;

@@ -1,5 +1,8 @@
 package dev.handover.replication.internal.replica;
 
+import dev.handover.GroupId;
+import dev.handover.NodeId;
+import dev.handover.event.HaEvent;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.disk.DiskWriter;
 import dev.handover.replication.internal.disk.LogWrites;
@@ -7,14 +10,11 @@ import dev.handover.replication.internal.requests.MemberChanges;
 import dev.handover.replication.internal.requests.Requests;
 import dev.handover.replication.internal.requests.Transfers;
 import dev.handover.replication.internal.state.GroupApplier;
-import dev.handover.replication.internal.status.StandingNews;
 import dev.handover.replication.internal.status.StatusBoard;
+import dev.handover.replication.internal.status.StatusListeners;
 import dev.handover.replication.internal.store.ConfigurationStoreClient;
 import dev.handover.replication.internal.transfer.SnapshotExchange;
 import dev.handover.replication.internal.values.Standing;
-import dev.handover.GroupId;
-import dev.handover.NodeId;
-import dev.handover.event.HaEvent;
 import dev.handover.replication.protocol.Effect;
 import dev.handover.replication.protocol.ReplicaProtocol;
 import dev.handover.replication.recovery.CommittedPosition;
@@ -39,7 +39,7 @@ public final class EffectExecutor {
     private final SnapshotExchange snapshots;
     private final ConfigurationStoreClient storeClient;
     private final StatusBoard board;
-    private final StandingNews news;
+    private final StatusListeners news;
     private final LeaderTerm term;
     private final Transfers leadershipTransfers;
     private final MemberChanges memberChanges;
@@ -58,7 +58,7 @@ public final class EffectExecutor {
             SnapshotExchange snapshots,
             ConfigurationStoreClient storeClient,
             StatusBoard board,
-            StandingNews news,
+            StatusListeners news,
             Transfers leadershipTransfers,
             MemberChanges memberChanges,
             ReplicaShutdown shutdown) {
@@ -82,14 +82,12 @@ public final class EffectExecutor {
     }
 
     /** Returns the history to which the log belongs; null while it is unknown. Any thread. */
-    public @Nullable
-    UUID lineage() {
+    public @Nullable UUID lineage() {
         return lineage;
     }
 
     /** Returns the last entry that this leader has committed; null if it does not serve. */
-    public @Nullable
-    CommittedPosition committed() {
+    public @Nullable CommittedPosition committed() {
         UUID history = lineage;
         return !term.serves() || history == null || core.commitIndex() == 0
                 ? null

@@ -1,10 +1,10 @@
 package dev.handover.replication.internal.replica;
 
+import dev.handover.Role;
 import dev.handover.replication.internal.context.NodeContext;
 import dev.handover.replication.internal.requests.Requests;
 import dev.handover.replication.internal.state.GroupApplier;
 import dev.handover.replication.internal.transfer.SnapshotExchange;
-import dev.handover.Role;
 
 /**
  * Tracks when this replica begins and ceases to lead and to serve, and notifies the state machine. On the event loop.

@@ -1,10 +1,10 @@
 package dev.handover.replication.internal.replica;
 
-import dev.handover.replication.ReplicatedLog;
-import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.NodeId;
 import dev.handover.coordination.Member;
+import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.internal.HostedStateMachine;
+import dev.handover.replication.internal.context.ReplicaContext;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

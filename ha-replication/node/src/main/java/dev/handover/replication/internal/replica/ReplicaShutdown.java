@@ -1,11 +1,11 @@
 package dev.handover.replication.internal.replica;
 
-import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.internal.status.StandingNews;
-import dev.handover.replication.internal.threads.LastWords;
 import dev.handover.HandoverException;
 import dev.handover.ReplicaFaultedException;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.internal.status.StatusListeners;
+import dev.handover.replication.internal.threads.FatalErrorReport;
 import dev.handover.timing.Timers;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Ends a replica: in order, because of a fault, or immediately. {@link Stopping} executes the steps of an orderly end.
+ * Ends a replica: in order, because of a fault, or immediately. {@link StopSequence} executes the steps of an orderly end.
  * On the event loop, except where noted.
  */
 public final class ReplicaShutdown {
@@ -35,8 +35,8 @@ public final class ReplicaShutdown {
     private static final long LAST_NOTE_MILLIS = 500;
 
     private final Owner replica;
-    private final StandingNews news;
-    private final Stopping stopping;
+    private final StatusListeners news;
+    private final StopSequence stopping;
     private final CompletableFuture<String> stopped = new CompletableFuture<>();
     private final ReplicaFaultedException threadLost;
     private final LeaderWork leaderWork = new LeaderWork();
@@ -48,11 +48,12 @@ public final class ReplicaShutdown {
     /** Why requests are refused; null while they are accepted. Any thread. A field, because each request reads it. */
     public volatile @Nullable HandoverException reason;
 
-    public ReplicaShutdown(Owner replica, StandingNews news, Stopping stopping) {
+    public ReplicaShutdown(Owner replica, StatusListeners news, StopSequence stopping) {
         this.replica = replica;
         this.news = news;
         this.stopping = stopping;
-        threadLost = new ReplicaFaultedException(replica.label() + " has stopped itself: " + LastWords.NO_MEMORY);
+        threadLost =
+                new ReplicaFaultedException(replica.label() + " has stopped itself: " + FatalErrorReport.NO_MEMORY);
         threadLost.setStackTrace(new StackTraceElement[0]); // the stack of the constructor would be misleading
     }
 

@@ -1,5 +1,10 @@
 package dev.handover.replication.internal.requests;
 
+import dev.handover.HandoverException;
+import dev.handover.NodeId;
+import dev.handover.OutcomeUnknownException;
+import dev.handover.OverloadedException;
+import dev.handover.RedundancyException;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.internal.calls.CallerSession;
 import dev.handover.replication.internal.calls.Completions;
@@ -10,11 +15,6 @@ import dev.handover.replication.internal.calls.Submission;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.values.LongMap;
 import dev.handover.replication.internal.values.NodeOptions;
-import dev.handover.HandoverException;
-import dev.handover.NodeId;
-import dev.handover.OutcomeUnknownException;
-import dev.handover.OverloadedException;
-import dev.handover.RedundancyException;
 import dev.handover.replication.protocol.Effect.Rejection;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message;

@@ -1,10 +1,10 @@
 package dev.handover.replication.internal.requests;
 
+import dev.handover.Role;
+import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.internal.context.NodeContext;
 import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.ProgressCounter;
-import dev.handover.Role;
-import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.protocol.Effect;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.ReplicaProtocol;

@@ -1,7 +1,7 @@
 package dev.handover.replication.internal.requests;
 
-import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.event.HaEvent;
+import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.protocol.Event;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package dev.handover.replication.internal.requests;
 
+import dev.handover.HandoverException;
+import dev.handover.MembershipRefusedException;
+import dev.handover.NodeId;
+import dev.handover.OutcomeUnknownException;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.internal.calls.Completions;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.threads.Answer;
 import dev.handover.replication.internal.values.NodeOptions;
-import dev.handover.HandoverException;
-import dev.handover.MembershipRefusedException;
-import dev.handover.NodeId;
-import dev.handover.OutcomeUnknownException;
 import dev.handover.replication.protocol.Effect;
 import dev.handover.replication.protocol.Event;
 import java.util.Map;

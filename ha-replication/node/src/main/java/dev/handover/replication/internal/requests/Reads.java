@@ -1,5 +1,8 @@
 package dev.handover.replication.internal.requests;
 
+import dev.handover.HandoverException;
+import dev.handover.OverloadedException;
+import dev.handover.RedundancyException;
 import dev.handover.replication.internal.calls.Applier;
 import dev.handover.replication.internal.calls.Completions;
 import dev.handover.replication.internal.context.NodeContext;
@@ -7,9 +10,6 @@ import dev.handover.replication.internal.context.ReadRequest;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.state.GroupApplier;
 import dev.handover.replication.internal.values.NodeOptions;
-import dev.handover.HandoverException;
-import dev.handover.OverloadedException;
-import dev.handover.RedundancyException;
 import dev.handover.replication.protocol.Effect;
 import dev.handover.replication.protocol.Effect.Rejection;
 import dev.handover.replication.protocol.Event;

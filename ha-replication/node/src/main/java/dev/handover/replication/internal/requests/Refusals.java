@@ -1,14 +1,14 @@
 package dev.handover.replication.internal.requests;
 
-import dev.handover.replication.GroupStatus;
-import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.internal.store.ConfigurationStoreClient;
-import dev.handover.replication.internal.values.StoreProblem;
 import dev.handover.Configuration;
 import dev.handover.HandoverException;
 import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
 import dev.handover.coordination.StoreDescription;
+import dev.handover.replication.GroupStatus;
+import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.internal.store.ConfigurationStoreClient;
+import dev.handover.replication.internal.values.StoreProblem;
 import org.jspecify.annotations.Nullable;
 
 /** Explains to callers why a replica does not serve them, and which node does. Any thread. */
@@ -25,8 +25,7 @@ public final class Refusals {
      * Returns the exception for callers if an operator has removed this node from the group (R22); null otherwise. Any
      * thread.
      */
-    public @Nullable
-    HandoverException removal() {
+    public @Nullable HandoverException removal() {
         Configuration configuration = replica.standing().configuration();
         if (configuration == null || !configuration.isRemoved(replica.self().node())) {
             return null;
@@ -96,8 +95,7 @@ public final class Refusals {
     }
 
     /** Returns why the configuration store confirms no change of this group; null if no problem is known. */
-    public @Nullable
-    StoreProblem storeProblem() {
+    public @Nullable StoreProblem storeProblem() {
         StoreDescription store = replica.node().store();
         String away = replica.node().storeTrouble();
         if (!away.isEmpty()) {

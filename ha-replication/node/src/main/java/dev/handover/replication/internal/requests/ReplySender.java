@@ -1,9 +1,9 @@
 package dev.handover.replication.internal.requests;
 
-import dev.handover.replication.internal.calls.OversizedReply;
-import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.NodeId;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.calls.OversizedReply;
+import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.protocol.Message;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,8 @@
 package dev.handover.replication.internal.requests;
 
+import dev.handover.HandoverException;
+import dev.handover.NodeId;
+import dev.handover.archive.NewestEntries;
 import dev.handover.replication.internal.calls.Origin;
 import dev.handover.replication.internal.calls.OutboxAcknowledgement;
 import dev.handover.replication.internal.calls.PayloadHolds;
@@ -7,9 +10,6 @@ import dev.handover.replication.internal.calls.Submission;
 import dev.handover.replication.internal.state.AnswerComparison;
 import dev.handover.replication.internal.state.GroupApplier;
 import dev.handover.replication.internal.values.NodeOptions;
-import dev.handover.HandoverException;
-import dev.handover.NodeId;
-import dev.handover.archive.NewestEntries;
 import dev.handover.replication.protocol.Effect;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.LogEntry;
@@ -146,8 +146,7 @@ public final class Requests {
      * Called when entries are about to be sent to another node. The result must be run when their memory is no longer
      * needed for that; null if nothing has to be run.
      */
-    public @Nullable
-    Runnable sending(List<LogEntry> entries) {
+    public @Nullable Runnable sending(List<LogEntry> entries) {
         return holds.sending(entries);
     }
 

@@ -1,10 +1,5 @@
 package dev.handover.replication.internal.requests;
 
-import dev.handover.replication.TransferResult;
-import dev.handover.replication.internal.calls.Completions;
-import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.internal.threads.Answer;
-import dev.handover.replication.internal.values.NodeOptions;
 import dev.handover.HandoverException;
 import dev.handover.NodeId;
 import dev.handover.OutcomeUnknownException;
@@ -12,6 +7,11 @@ import dev.handover.TransferRefusedException;
 import dev.handover.event.EventBus;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.TransferStep;
+import dev.handover.replication.TransferResult;
+import dev.handover.replication.internal.calls.Completions;
+import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.internal.threads.Answer;
+import dev.handover.replication.internal.values.NodeOptions;
 import dev.handover.replication.protocol.Effect;
 import dev.handover.replication.protocol.Event;
 import java.time.Duration;

@@ -1,18 +1,18 @@
 package dev.handover.replication.internal.site;
 
+import dev.handover.Configuration;
+import dev.handover.NodeId;
+import dev.handover.NotLeaderException;
+import dev.handover.coordination.ConfigurationStore;
+import dev.handover.io.IoErrors;
 import dev.handover.replication.SiteStatus;
+import dev.handover.replication.SiteStatus.State;
 import dev.handover.replication.internal.history.LeftLogs;
 import dev.handover.replication.internal.history.SitePeers;
 import dev.handover.replication.internal.history.SiteStart;
 import dev.handover.replication.internal.threads.Worker;
 import dev.handover.replication.internal.values.OtherSite;
 import dev.handover.replication.internal.values.Standing;
-import dev.handover.Configuration;
-import dev.handover.NodeId;
-import dev.handover.NotLeaderException;
-import dev.handover.coordination.ConfigurationStore;
-import dev.handover.io.IoErrors;
-import dev.handover.replication.SiteStatus.State;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.ReplicaProtocol;
@@ -149,15 +149,13 @@ public final class ReplicaSite implements SitePeers.End {
     }
 
     /** Returns the exception for commands while the other site leads; null otherwise. Any thread. */
-    public @Nullable
-    NotLeaderException refusal() {
+    public @Nullable NotLeaderException refusal() {
         Configuration now = replica.standing().configuration();
         return yields || now != null && now.followsOtherSite() ? notLeader() : null;
     }
 
     /** Returns that exception if a reply of this site's leader stands for it; null otherwise. */
-    public @Nullable
-    NotLeaderException refusal(Message.Reply reply) {
+    public @Nullable NotLeaderException refusal(Message.Reply reply) {
         return Arrays.equals(reply.result(), OTHER_SITE_LEADS) ? notLeader() : null;
     }
 

@@ -1,7 +1,5 @@
 package dev.handover.replication.internal.site;
 
-import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.internal.history.SitePeers;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.coordination.CasOutcome;
@@ -11,6 +9,8 @@ import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.coordination.VersionedRecord;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.internal.history.SitePeers;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message;

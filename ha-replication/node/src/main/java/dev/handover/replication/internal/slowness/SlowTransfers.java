@@ -1,9 +1,9 @@
 package dev.handover.replication.internal.slowness;
 
-import dev.handover.replication.TransferResult;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.replication.TransferResult;
 import dev.handover.replication.internal.slowness.SlownessJudge.Finding;
 import dev.handover.replication.protocol.FollowerStatus;
 import dev.handover.replication.protocol.PreferredMoves;

@@ -1,11 +1,11 @@
 package dev.handover.replication.internal.slowness;
 
+import dev.handover.NodeId;
 import dev.handover.replication.NodeScore;
 import dev.handover.replication.internal.disk.SyncTimes;
-import dev.handover.replication.internal.threads.NodeLoop;
-import dev.handover.NodeId;
 import dev.handover.replication.internal.slowness.Slowness.Comparison;
 import dev.handover.replication.internal.slowness.Slowness.Part;
+import dev.handover.replication.internal.threads.NodeLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

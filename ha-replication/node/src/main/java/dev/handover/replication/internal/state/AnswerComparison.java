@@ -1,12 +1,12 @@
 package dev.handover.replication.internal.state;
 
-import dev.handover.replication.Outbox;
-import dev.handover.replication.StateMachine;
-import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.NodeId;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.Difference;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.Outbox;
+import dev.handover.replication.StateMachine;
+import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.Message.Reply;
 import dev.handover.replication.protocol.Message.Status;

@@ -1,5 +1,10 @@
 package dev.handover.replication.internal.state;
 
+import dev.handover.CommandRejectedException;
+import dev.handover.HandoverException;
+import dev.handover.NodeId;
+import dev.handover.event.HaEvent;
+import dev.handover.logging.Loggers;
 import dev.handover.replication.Command;
 import dev.handover.replication.InPlaceStateMachine;
 import dev.handover.replication.StateMachine;
@@ -9,11 +14,6 @@ import dev.handover.replication.internal.calls.Submission;
 import dev.handover.replication.internal.context.ReadRequest;
 import dev.handover.replication.internal.outbox.OutboxState;
 import dev.handover.replication.internal.values.Copies;
-import dev.handover.CommandRejectedException;
-import dev.handover.HandoverException;
-import dev.handover.NodeId;
-import dev.handover.event.HaEvent;
-import dev.handover.logging.Loggers;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message.Reply;
 import dev.handover.replication.protocol.Message.Status;
@@ -110,8 +110,8 @@ public final class GroupApplier {
 
     private final Owner replica;
     private final StateMachine stateMachine;
-    private final SnapshotTaking snapshots;
-    private final Restoring restoring;
+    private final SnapshotTaker snapshots;
+    private final SnapshotRestorer restoring;
     private final LocalReads localReads;
     private final AnswerComparison comparison;
     private final GroupOutbox outbox;
@@ -119,7 +119,7 @@ public final class GroupApplier {
     private Sessions sessions = new Sessions();
     private SnapshotPosition position = SnapshotPosition.NONE;
     /** Progress while the log that existed at the start is applied again; null after that. */
-    private Restoring.@Nullable Progress catchingUp;
+    private SnapshotRestorer.@Nullable Progress catchingUp;
 
     private final Function<LogEntry, byte[]> apply = this::apply;
     private SkippedEntries skipped = SkippedEntries.NONE;
@@ -145,8 +145,8 @@ public final class GroupApplier {
         this.replica = replica;
         this.stateMachine = stateMachine;
         outbox = new GroupOutbox(replica.label(), stateMachine, replica.node()::wallClockMillis);
-        snapshots = new SnapshotTaking(replica, stateMachine, this);
-        restoring = new Restoring(replica, stateMachine, outbox);
+        snapshots = new SnapshotTaker(replica, stateMachine, this);
+        restoring = new SnapshotRestorer(replica, stateMachine, outbox);
         localReads = new LocalReads(replica, this);
         comparison = new AnswerComparison(replica, stateMachine, this::hasFailed);
         release = stateMachine.implementationVersion();
@@ -162,7 +162,7 @@ public final class GroupApplier {
         return release;
     }
 
-    public SnapshotTaking snapshots() {
+    public SnapshotTaker snapshots() {
         return snapshots;
     }
 
@@ -200,7 +200,7 @@ public final class GroupApplier {
             restoreOrFail(() -> restoring.atStart(newest, this::begin, this::applyAgain), newest);
         }
         if (recovered.lastIndex() > newest.index()) {
-            catchingUp = new Restoring.Progress(
+            catchingUp = new SnapshotRestorer.Progress(
                     replica.label() + " applies the log again: index", newest.index(), recovered.lastIndex());
         }
         if (!failed) {
@@ -320,8 +320,7 @@ public final class GroupApplier {
     }
 
     /** Returns the entry on which the state machine threw an exception; null if there is none. Any thread. */
-    public @Nullable
-    SnapshotPosition failedOn() {
+    public @Nullable SnapshotPosition failedOn() {
         return failedOn;
     }
 
@@ -511,7 +510,7 @@ public final class GroupApplier {
     }
 
     private void sayHowFar(long index) {
-        Restoring.Progress progress = catchingUp;
+        SnapshotRestorer.Progress progress = catchingUp;
         if (progress != null) {
             if (index >= progress.target()) {
                 catchingUp = null;

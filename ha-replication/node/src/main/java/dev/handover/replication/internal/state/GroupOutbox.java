@@ -1,13 +1,13 @@
 package dev.handover.replication.internal.state;
 
+import dev.handover.logging.Loggers;
 import dev.handover.replication.Outbox;
+import dev.handover.replication.Outbox.Message;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.calls.OutboxAcknowledgement;
 import dev.handover.replication.internal.outbox.OutboxDelivery;
 import dev.handover.replication.internal.outbox.OutboxParts;
 import dev.handover.replication.internal.outbox.OutboxState;
-import dev.handover.logging.Loggers;
-import dev.handover.replication.Outbox.Message;
 import dev.handover.replication.protocol.LogEntry;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -35,8 +35,7 @@ public final class GroupOutbox {
     }
 
     /** Returns the outbox of the state machine; null if it has none. Any thread. */
-    public @Nullable
-    Outbox outbox() {
+    public @Nullable Outbox outbox() {
         return outbox;
     }
 

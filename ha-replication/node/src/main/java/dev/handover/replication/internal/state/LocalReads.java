@@ -1,9 +1,9 @@
 package dev.handover.replication.internal.state;
 
-import dev.handover.replication.internal.context.ReadRequest;
-import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.HandoverException;
 import dev.handover.StaleReadException;
+import dev.handover.replication.internal.context.ReadRequest;
+import dev.handover.replication.internal.context.ReplicaContext;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package dev.handover.replication.internal.state;
 
-import dev.handover.replication.Command;
-import dev.handover.replication.StateMachine;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.replication.Command;
+import dev.handover.replication.StateMachine;
 
 /** Takes the place of the state machine in a group that a node has joined only for its leadership. */
 public final class NoStateMachine implements StateMachine {

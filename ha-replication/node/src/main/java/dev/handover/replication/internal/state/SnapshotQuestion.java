@@ -1,9 +1,9 @@
 package dev.handover.replication.internal.state;
 
+import dev.handover.HandoverException;
 import dev.handover.replication.internal.calls.Applier;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.threads.Answer;
-import dev.handover.HandoverException;
 import dev.handover.timing.Timers;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -11,15 +11,15 @@ import java.util.concurrent.TimeUnit;
 /**
  * A caller's request for a snapshot, until it is answered. The applier refuses it if application code blocks the
  * applier thread until the deadline. This is the command timeout at first. When the snapshot has begun, which may take
- * long, it is {@link SnapshotTaking#PATIENCE} times as much.
+ * long, it is {@link SnapshotTaker#PATIENCE} times as much.
  */
 public final class SnapshotQuestion implements Applier.Question {
     private final ReplicaContext replica;
-    private final SnapshotTaking snapshots;
+    private final SnapshotTaker snapshots;
     private final CompletableFuture<Long> future;
     private volatile long deadlineNanos;
 
-    private SnapshotQuestion(ReplicaContext replica, SnapshotTaking snapshots) {
+    private SnapshotQuestion(ReplicaContext replica, SnapshotTaker snapshots) {
         this.replica = replica;
         this.snapshots = snapshots;
         future = new Answer<>(replica.node().applier());
@@ -27,7 +27,7 @@ public final class SnapshotQuestion implements Applier.Question {
     }
 
     /** Requests a snapshot of everything that is applied now. Any thread. */
-    public static CompletableFuture<Long> ask(ReplicaContext replica, SnapshotTaking snapshots) {
+    public static CompletableFuture<Long> ask(ReplicaContext replica, SnapshotTaker snapshots) {
         HandoverException ended = replica.endReason();
         if (ended != null) {
             return Answer.failed(replica.node().applier(), ended);
@@ -42,7 +42,7 @@ public final class SnapshotQuestion implements Applier.Question {
     }
 
     private void begin() {
-        deadlineNanos = System.nanoTime() + SnapshotTaking.PATIENCE * timeoutNanos();
+        deadlineNanos = System.nanoTime() + SnapshotTaker.PATIENCE * timeoutNanos();
         replica.node().applier().keepWaiting(this);
         snapshots.ask(future);
         lookAgain();

@@ -1,7 +1,5 @@
 package dev.handover.replication.internal.status;
 
-import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.internal.values.Standing;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.Redundancy;
@@ -9,6 +7,8 @@ import dev.handover.ReplicaId;
 import dev.handover.Role;
 import dev.handover.coordination.Member;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.internal.values.Standing;
 import java.util.List;
 import org.slf4j.Logger;
 

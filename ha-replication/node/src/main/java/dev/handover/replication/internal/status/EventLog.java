@@ -43,7 +43,7 @@ public final class EventLog implements Consumer<HaEvent> {
                     e.detail());
         } else if (event instanceof HaEvent.ReplicaFaulted e) {
             LOG.warn("{} FAULTED: {}", label, e.reason());
-        } else if (event instanceof HaEvent.StoreRolledBack e) { // StoreWatch logs Coordination events, once per node
+        } else if (event instanceof HaEvent.StoreRolledBack e) { // StoreMonitor logs Coordination events, once per node
             LOG.atLevel(e.over() ? Level.INFO : Level.WARN).log("{} {}", label, e.explained());
         } else if (event instanceof HaEvent.Storage e) {
             LOG.atLevel(e.finding().isAlarm() ? Level.WARN : Level.INFO)

@@ -1,5 +1,7 @@
 package dev.handover.replication.internal.status;
 
+import dev.handover.HandoverException;
+import dev.handover.Role;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.internal.calls.Completions;
 import dev.handover.replication.internal.context.ReadRequest;
@@ -9,8 +11,6 @@ import dev.handover.replication.internal.threads.Answer;
 import dev.handover.replication.internal.threads.Task;
 import dev.handover.replication.internal.values.NodeOptions;
 import dev.handover.replication.internal.values.Standing;
-import dev.handover.HandoverException;
-import dev.handover.Role;
 import dev.handover.replication.protocol.FollowerStatus;
 import dev.handover.replication.protocol.ReplicaProtocol;
 import java.time.Duration;
@@ -64,14 +64,14 @@ public final class StatusBoard {
     private final SnapshotBoard snapshots = new SnapshotBoard();
     private volatile @Nullable String lost;
     private volatile Standing standing = new Standing(Role.RECOVERING, 0, null, null, null);
-    private final RedundancyWatch redundancy;
+    private final RedundancyMonitor redundancy;
     private final RedundancyLog redundancyLog;
     private volatile List<FollowerStatus> followers = List.of();
     private long followersNanos = Long.MIN_VALUE / 2;
     private final LostCopies lostCopies;
     private final AwaitedNodes awaitedNodes;
-    private final ClockWatch clock;
-    private final StallWatch stall;
+    private final ClockSkewDetector clock;
+    private final StallDetector stall;
     private volatile long lastIndex;
     private volatile long commitIndex;
 
@@ -81,9 +81,9 @@ public final class StatusBoard {
         this.asker = asker;
         lostCopies = new LostCopies(replica);
         awaitedNodes = new AwaitedNodes(replica);
-        clock = new ClockWatch(replica.label());
-        stall = new StallWatch(replica);
-        redundancy = new RedundancyWatch(
+        clock = new ClockSkewDetector(replica.label());
+        stall = new StallDetector(replica);
+        redundancy = new RedundancyMonitor(
                 replica.self().node(), replica.node().options().protocol().learner());
         redundancyLog = new RedundancyLog(replica.label(), replica.node().events()::execute);
     }
@@ -131,11 +131,11 @@ public final class StatusBoard {
         return missing.isEmpty() ? awaitedNodes.explained() : missing;
     }
 
-    public ClockWatch clock() {
+    public ClockSkewDetector clock() {
         return clock;
     }
 
-    public RedundancyWatch redundancy() {
+    public RedundancyMonitor redundancy() {
         return redundancy;
     }
 

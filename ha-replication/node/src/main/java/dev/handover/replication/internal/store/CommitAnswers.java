@@ -1,6 +1,5 @@
 package dev.handover.replication.internal.store;
 
-import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Registration;
@@ -8,6 +7,7 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.recovery.CommitQuestion;
 import dev.handover.replication.recovery.CommittedPosition;
 import java.util.concurrent.atomic.AtomicReference;

@@ -1,6 +1,5 @@
 package dev.handover.replication.internal.store;
 
-import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.Role;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordOutcome;
@@ -8,6 +7,7 @@ import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.StoreRefusedException;
 import dev.handover.coordination.VersionedRecord;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.recovery.CommittedPosition;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

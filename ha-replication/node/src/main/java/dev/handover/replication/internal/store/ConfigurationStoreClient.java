@@ -1,6 +1,5 @@
 package dev.handover.replication.internal.store;
 
-import dev.handover.replication.internal.history.SiteStart;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.Registration;
@@ -11,6 +10,7 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.StoreRefusedException;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.event.HaEvent;
+import dev.handover.replication.internal.history.SiteStart;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.FeatureLevels;
 import dev.handover.replication.protocol.RecoveredReplica;

@@ -1,13 +1,13 @@
 package dev.handover.replication.internal.store;
 
-import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.internal.history.SiteStart;
 import dev.handover.NodeId;
 import dev.handover.archive.Archiver;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.internal.history.SiteStart;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.RecoveredReplica;
 import dev.handover.replication.recovery.GroupRemoval;

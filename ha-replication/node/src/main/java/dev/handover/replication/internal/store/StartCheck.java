@@ -1,9 +1,9 @@
 package dev.handover.replication.internal.store;
 
-import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.Configuration;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VersionedConfiguration;
+import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.RebuildAdvice;
 import dev.handover.replication.protocol.RecoveredReplica;

@@ -1,9 +1,9 @@
 package dev.handover.replication.internal.store;
 
-import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.NodeId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.io.IoErrors;
+import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.transport.Hello;

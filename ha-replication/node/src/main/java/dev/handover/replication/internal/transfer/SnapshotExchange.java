@@ -1,9 +1,9 @@
 package dev.handover.replication.internal.transfer;
 
-import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.internal.threads.SnapshotThread;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
+import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.internal.threads.SnapshotThread;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.ReplicaProtocol;
 

@@ -1,11 +1,11 @@
 package dev.handover.replication.internal.transfer;
 
-import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.internal.context.SnapshotBoard;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.event.HaEvent.SnapshotStep;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.internal.context.SnapshotBoard;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.Message.SnapshotAnswer;
@@ -34,7 +34,7 @@ public final class SnapshotTransfer {
 
     private final ReplicaContext replica;
     private final long patienceNanos;
-    private final Map<ReplicaId, SnapshotSending> sending = new TreeMap<>();
+    private final Map<ReplicaId, SnapshotSender> sending = new TreeMap<>();
     private @Nullable Receiving receiving;
     private boolean stopped;
 
@@ -68,7 +68,7 @@ public final class SnapshotTransfer {
      * @param epoch the epoch in which this replica leads
      */
     void send(ReplicaId to, long atLeast, long epoch) {
-        SnapshotSending before = sending.remove(to);
+        SnapshotSender before = sending.remove(to);
         if (before != null) {
             before.close();
             board().sendingEnded(to.node());
@@ -84,7 +84,7 @@ public final class SnapshotTransfer {
             SnapshotInfo newest = there.get(0);
             sending.put(
                     to,
-                    new SnapshotSending(
+                    new SnapshotSender(
                             replica, to, epoch, replica.store().snapshots().open(newest)));
             sending.get(to).offer();
             LOG.info(
@@ -107,7 +107,7 @@ public final class SnapshotTransfer {
         replica.post(new Event.SnapshotSendEnded(to));
     }
 
-    private void end(SnapshotSending one, SnapshotStep step, String detail) {
+    private void end(SnapshotSender one, SnapshotStep step, String detail) {
         sending.remove(one.to());
         one.close();
         board().sendingEnded(one.to().node());
@@ -115,7 +115,7 @@ public final class SnapshotTransfer {
     }
 
     void answered(ReplicaId from, Message.SnapshotAck ack) {
-        SnapshotSending one = sending.get(from);
+        SnapshotSender one = sending.get(from);
         if (one == null || !one.info().id().equals(ack.id())) {
             return; // of an earlier transfer
         }
@@ -270,7 +270,7 @@ public final class SnapshotTransfer {
      */
     public boolean look() {
         long now = System.nanoTime();
-        for (SnapshotSending one : List.copyOf(sending.values())) {
+        for (SnapshotSender one : List.copyOf(sending.values())) {
             try {
                 if (now - one.heardNanos() > patienceNanos) {
                     end(one, SnapshotStep.SENDING_FAILED, ": no answer for " + patienceNanos / 1_000_000 + " ms");
@@ -293,7 +293,7 @@ public final class SnapshotTransfer {
      * reconnected.
      */
     void disconnected(NodeId peer) {
-        for (SnapshotSending one : List.copyOf(sending.values())) {
+        for (SnapshotSender one : List.copyOf(sending.values())) {
             if (one.to().node().equals(peer)) {
                 end(one, SnapshotStep.SENDING_FAILED, ": the connection was lost");
             }
@@ -302,8 +302,8 @@ public final class SnapshotTransfer {
 
     /** Stops sending, because this replica no longer leads. */
     void stopSending() {
-        for (Iterator<SnapshotSending> all = sending.values().iterator(); all.hasNext(); ) {
-            SnapshotSending one = all.next();
+        for (Iterator<SnapshotSender> all = sending.values().iterator(); all.hasNext(); ) {
+            SnapshotSender one = all.next();
             one.close();
             board().sendingEnded(one.to().node());
             all.remove();

@@ -1,11 +1,11 @@
 package dev.handover.replication.internal.values;
 
-import dev.handover.replication.HaNode;
-import dev.handover.replication.NodeScore;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.MemberAttributes;
+import dev.handover.replication.HaNode;
+import dev.handover.replication.NodeScore;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;

@@ -33,14 +33,12 @@ public final class LongMap<V> {
     }
 
     @SuppressWarnings("unchecked")
-    public @Nullable
-    V get(long key) {
+    public @Nullable V get(long key) {
         return key <= 0 ? null : (V) values[find(key)];
     }
 
     @SuppressWarnings("unchecked")
-    public @Nullable
-    V remove(long key) {
+    public @Nullable V remove(long key) {
         if (key <= 0) {
             return null;
         }

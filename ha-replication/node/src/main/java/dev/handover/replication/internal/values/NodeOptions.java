@@ -1,8 +1,8 @@
 package dev.handover.replication.internal.values;
 
-import dev.handover.replication.HaNode;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.continuity.Targets;
+import dev.handover.replication.HaNode;
 import dev.handover.replication.protocol.ProtocolOptions;
 import dev.handover.replication.protocol.SpareSetting;
 import java.time.Duration;

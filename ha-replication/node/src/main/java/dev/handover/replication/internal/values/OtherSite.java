@@ -1,8 +1,8 @@
 package dev.handover.replication.internal.values;
 
-import java.time.Duration;
 import dev.handover.NodeId;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 

@@ -1,8 +1,8 @@
 package dev.handover.replication.internal.values;
 
-import dev.handover.replication.HaNode;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
+import dev.handover.replication.HaNode;
 import dev.handover.replication.protocol.SpareSetting.Wish;
 import dev.handover.replication.transport.Transport;
 import java.util.List;

@@ -1,13 +1,13 @@
 package dev.handover.replication.internal.history;
 
-import dev.handover.replication.InMemoryConfigurationStore;
-import dev.handover.replication.TwoSites;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.Tier;
+import dev.handover.replication.InMemoryConfigurationStore;
 import dev.handover.replication.SiteStatus.State;
+import dev.handover.replication.TwoSites;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.handover.replication.internal.site;
 
-import dev.handover.replication.SiteStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Configuration;
 import dev.handover.NodeId;
+import dev.handover.replication.SiteStatus;
 import dev.handover.replication.SiteStatus.State;
 import dev.handover.replication.site.Report;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.handover.replication.internal.slowness;
 
-import dev.handover.replication.internal.disk.SyncTimes;
 import dev.handover.NodeId;
+import dev.handover.replication.internal.disk.SyncTimes;
 import dev.handover.replication.internal.slowness.SlownessJudge.Measured;
 import java.time.Duration;
 import java.util.ArrayList;

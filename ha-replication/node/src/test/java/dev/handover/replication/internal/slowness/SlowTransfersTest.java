@@ -1,6 +1,5 @@
 package dev.handover.replication.internal.slowness;
 
-import dev.handover.replication.internal.values.LeaderRanks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Configuration;
@@ -10,6 +9,7 @@ import dev.handover.ReplicaId;
 import dev.handover.coordination.Member;
 import dev.handover.replication.internal.slowness.Slowness.Part;
 import dev.handover.replication.internal.slowness.SlownessJudge.Finding;
+import dev.handover.replication.internal.values.LeaderRanks;
 import dev.handover.replication.protocol.FollowerStatus;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package dev.handover.replication.internal.slowness;
 
-import dev.handover.replication.NodeScore;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Repetitions;
 import dev.handover.Tier;
+import dev.handover.replication.NodeScore;
 import dev.handover.replication.internal.slowness.JudgedNodes.Node;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package dev.handover.replication.internal.slowness;
 
-import dev.handover.replication.internal.disk.SyncTimes;
 import static dev.handover.replication.internal.slowness.TimingReport.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import dev.handover.NodeId;
+import dev.handover.replication.internal.disk.SyncTimes;
 import dev.handover.replication.internal.slowness.TimingReport.Echo;
 import java.util.Arrays;
 import java.util.Random;

@@ -1,6 +1,5 @@
 package dev.handover.replication.internal.status;
 
-import dev.handover.replication.TestCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -11,6 +10,7 @@ import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Redundancy;
 import dev.handover.Tier;
+import dev.handover.replication.TestCluster;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;

@@ -1,14 +1,13 @@
 package dev.handover.replication.internal.threads;
 
-import dev.handover.replication.internal.state.GroupApplier;
-import dev.handover.replication.internal.calls.Admission;
-import dev.handover.replication.internal.calls.Applier;
-import dev.handover.replication.internal.requests.Commands;
-import dev.handover.replication.internal.values.LongMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.Repetitions;
+import dev.handover.replication.internal.calls.Admission;
+import dev.handover.replication.internal.calls.Applier;
+import dev.handover.replication.internal.state.GroupApplier;
+import dev.handover.replication.internal.values.LongMap;
 import dev.handover.replication.protocol.ProtocolOptions;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -250,7 +249,8 @@ class QueuesTest {
     void shouldGiveEverySessionIdBack() {
         for (long id :
                 new long[] {1, 86_400_001, Long.MAX_VALUE}) { // found: ids above a day's milliseconds were refused
-            assertThat(java.nio.ByteBuffer.wrap(GroupApplier.resultOfOpening(id)).getLong())
+            assertThat(java.nio.ByteBuffer.wrap(GroupApplier.resultOfOpening(id))
+                            .getLong())
                     .isEqualTo(id);
         }
     }

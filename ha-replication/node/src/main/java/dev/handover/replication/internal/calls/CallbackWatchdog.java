@@ -1,0 +1,124 @@
+package dev.handover.replication.internal.calls;
+
+import dev.handover.event.EventBus;
+import dev.handover.logging.Loggers;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.event.Level;
+
+/**
+ * Checks ten times a second whether application code blocks one of a node's threads. If so, it logs the thread's stack,
+ * once each time, and has other callers answered meanwhile. One thread does this for all nodes of the process, as long
+ * as there are any.
+ */
+public final class CallbackWatchdog {
+    /** Time after which a state machine or callback is logged. */
+    static final Duration LONG = Duration.ofSeconds(1);
+
+    private static final Logger LOG = Loggers.of(CallbackWatchdog.class);
+    private static final long EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final List<CallbackWatchdog> ALL = new CopyOnWriteArrayList<>();
+    private static final Consumer<CallbackWatchdog> LOOK = CallbackWatchdog::lookGuarded;
+    private static @Nullable Thread thread; // guarded by ALL
+
+    private final Applier applier;
+    private final EventBus events;
+    private final long patienceNanos;
+
+    // Used only by the watching thread.
+    private long steps;
+    private long lookedNanos = System.nanoTime();
+    private long heldUpNanos;
+    private boolean logged;
+
+    public CallbackWatchdog(Applier applier, EventBus events, Duration commandTimeout) {
+        this.applier = applier;
+        this.events = events;
+        Duration quarter = commandTimeout.dividedBy(4); // so that timeouts are kept while the applier is blocked
+        patienceNanos = (quarter.compareTo(LONG) < 0 ? quarter : LONG).toNanos();
+    }
+
+    public void start() {
+        synchronized (ALL) {
+            ALL.add(this);
+            if (thread == null) {
+                thread = new Thread(CallbackWatchdog::run, "handover-callback-watch");
+                thread.setDaemon(true);
+                thread.start();
+            }
+        }
+    }
+
+    /** Stops watching. Calling it twice has no effect. */
+    public void end() {
+        synchronized (ALL) {
+            ALL.remove(this);
+            LockSupport.unpark(thread);
+        }
+    }
+
+    private static void run() {
+        while (true) {
+            try {
+                ALL.forEach(LOOK);
+            } catch (OutOfMemoryError e) {
+                // There may be enough memory at the next check.
+            }
+            synchronized (ALL) {
+                if (ALL.isEmpty()) {
+                    thread = null;
+                    return;
+                }
+            }
+            LockSupport.parkNanos(ALL, EVERY_NANOS);
+        }
+    }
+
+    private void lookGuarded() {
+        try {
+            look(System.nanoTime());
+        } catch (RuntimeException | Error e) {
+            String name = applier.thread().getName();
+            Loggers.failure(LOG, Level.ERROR, "Defect: callbacks of thread {} are not watched", name, e);
+        }
+    }
+
+    private void look(long nowNanos) {
+        events.checkListeners();
+        applier.look();
+        // A pause of the whole process counts for at most two intervals, because the applier could not continue,
+        // either.
+        heldUpNanos += Math.min(nowNanos - lookedNanos, 2 * EVERY_NANOS);
+        lookedNanos = nowNanos;
+        long now = applier.steps();
+        if (now != steps || !applier.isAtWork() || !applier.thread().isAlive()) {
+            if (logged) {
+                LOG.info("Thread {} goes on after {} ms", applier.thread().getName(), heldUpNanos / 1_000_000);
+            }
+            steps = now;
+            heldUpNanos = 0;
+            logged = false;
+            return;
+        }
+        if (heldUpNanos >= patienceNanos) {
+            applier.relieve();
+        }
+        if (heldUpNanos >= LONG.toNanos() && !logged && !applier.mayTakeLong()) {
+            logged = true;
+            Throwable stack =
+                    new Throwable("the stack of thread " + applier.thread().getName());
+            stack.setStackTrace(applier.thread().getStackTrace());
+            LOG.warn(
+                    "Thread {} has been in the same state machine or callback for {} ms. All groups of this node wait for it: nothing is applied, read or answered here. Move long work and waiting to an executor of your own",
+                    applier.thread().getName(),
+                    heldUpNanos / 1_000_000,
+                    stack);
+        }
+    }
+}

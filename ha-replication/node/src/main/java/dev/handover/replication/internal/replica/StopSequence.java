@@ -1,0 +1,136 @@
+package dev.handover.replication.internal.replica;
+
+import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.calls.Admission;
+import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.internal.values.NodeOptions;
+import dev.handover.replication.protocol.Event;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+
+/**
+ * An orderly stop of one group on this node, in three parts. First, the core transfers the leadership, and does not
+ * accept it again from then on. Then, waiting callers on this node are answered. Then, the core leaves the group. Each
+ * part takes at most the drain timeout, and whatever is unfinished then is skipped, so closing always ends. The first
+ * part can begin earlier, while callers are still served. Belongs to the event loop.
+ */
+public final class StopSequence {
+    /** The replica that stops. */
+    public interface Owner extends ReplicaContext {
+        boolean leads();
+
+        /** Returns whether the leadership is being transferred because of a stop, or may still have to be. */
+        boolean isHandingOver();
+
+        /** Returns the count of callers that wait for an answer on this node. */
+        Admission admission();
+    }
+
+    private static final Logger LOG = Loggers.of(StopSequence.class);
+
+    private enum Part {
+        NOT_BEGUN,
+        HAND_OVER,
+        ANSWERS,
+        LEAVE
+    }
+
+    /** A caller that waits until this replica no longer leads. */
+    private record Waiter(CompletableFuture<Void> done, long deadlineNanos) {
+        /**
+         * Completes on the event thread, because the applier may be blocked, and the leadership is transferred in that
+         * case, too.
+         */
+        void tell(ReplicaContext replica) {
+            replica.node().events().execute(() -> done.complete(null));
+        }
+    }
+
+    private final Owner replica;
+    private final long patienceNanos;
+    private final List<Waiter> waiters = new ArrayList<>();
+    private boolean prepared;
+    private Part part = Part.NOT_BEGUN;
+    private long deadlineNanos;
+
+    public StopSequence(Owner replica, NodeOptions options) {
+        this.replica = replica;
+        patienceNanos = options.drainTimeout().toNanos();
+    }
+
+    /** Transfers the leadership from now on, even if this replica gets it again. Everything else continues. */
+    void prepare(CompletableFuture<Void> done, long nanos) {
+        waiters.add(new Waiter(done, System.nanoTime() + nanos));
+        prepare();
+    }
+
+    private void prepare() {
+        if (!prepared) {
+            prepared = true;
+            replica.step(new Event.PrepareStop());
+        }
+    }
+
+    void begin() {
+        if (part == Part.NOT_BEGUN) {
+            prepare();
+            if (replica.leads() && !replica.isHandingOver()) {
+                LOG.info("{} stops without a hand-over: nobody else is there to lead", replica.label());
+            }
+            enter(Part.HAND_OVER);
+            advance();
+        }
+    }
+
+    private void enter(Part next) {
+        part = next;
+        deadlineNanos = System.nanoTime() + patienceNanos;
+    }
+
+    /** Returns whether a stop is in progress, so that the replica needs ticks. */
+    public boolean isUnderWay() {
+        return prepared;
+    }
+
+    /** Begins the next part if the present one has ended. Called after every event. */
+    public void advance() {
+        if (!prepared || part == Part.LEAVE) {
+            return;
+        }
+        boolean handingOver = replica.isHandingOver();
+        if (!waiters.isEmpty()) {
+            tellWaiters(handingOver);
+        }
+        if (part == Part.HAND_OVER && (isOver() || !handingOver)) {
+            enter(Part.ANSWERS);
+        }
+        // If a proposal that was stored late gives the leadership back meanwhile, it is transferred again.
+        if (part == Part.ANSWERS
+                && (isOver() || !handingOver && replica.admission().count() == 0)) {
+            enter(Part.LEAVE);
+            replica.step(new Event.Stop());
+        }
+    }
+
+    private void tellWaiters(boolean handingOver) {
+        long now = System.nanoTime();
+        for (Waiter waiter : List.copyOf(waiters)) {
+            if (!handingOver || now - waiter.deadlineNanos >= 0) {
+                waiters.remove(waiter);
+                waiter.tell(replica);
+            }
+        }
+    }
+
+    /** Answers the remaining callers, because the replica has ended, in order or not. */
+    void end() {
+        waiters.forEach(waiter -> waiter.tell(replica));
+        waiters.clear();
+    }
+
+    private boolean isOver() {
+        return System.nanoTime() - deadlineNanos > 0;
+    }
+}

@@ -1,0 +1,135 @@
+package dev.handover.replication.internal.status;
+
+import dev.handover.Configuration;
+import dev.handover.GroupId;
+import dev.handover.NodeId;
+import dev.handover.Redundancy;
+import dev.handover.Registration;
+import dev.handover.ReplicaId;
+import dev.handover.Role;
+import dev.handover.event.HaEvent;
+import dev.handover.replication.GroupStatus;
+import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.internal.values.Standing;
+import dev.handover.replication.protocol.Effect;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+/**
+ * Notifies callers, listeners and events of changes of the replica's state. On the event loop, except {@link
+ * #subscribe}.
+ */
+public final class StatusListeners {
+    private final ReplicaContext replica;
+    private final StatusBoard board;
+    private final List<Consumer<GroupStatus>> listeners = new CopyOnWriteArrayList<>();
+    /** The state that was last reported to listeners and events. */
+    private Standing told;
+
+    public StatusListeners(ReplicaContext replica, StatusBoard board) {
+        this.replica = replica;
+        this.board = board;
+        told = board.standing();
+    }
+
+    /** Calls the listener on the event thread, now and after every change. */
+    public Registration subscribe(Consumer<GroupStatus> listener) {
+        Consumer<GroupStatus> own = listener::accept; // a new object for each registration
+        listeners.add(own); // first, or a change right after the first call would be missed
+        replica.node().events().execute(() -> listener.accept(replica.status()));
+        return () -> listeners.remove(own);
+    }
+
+    /**
+     * Publishes the next status before the preceding entries are applied, because a caller that is answered by them
+     * must not see an earlier status. The events follow in order. A fault is published only with its reason.
+     */
+    public void showFrom(List<Effect> effectsOfNow, int from) {
+        for (int i = from; i < effectsOfNow.size(); i++) {
+            if (effectsOfNow.get(i) instanceof Effect.StatusChanged next) {
+                if (next.role() != Role.FAULTED) {
+                    board.standing(standing(next));
+                }
+                return;
+            }
+        }
+    }
+
+    private Standing standing(Effect.StatusChanged changed) {
+        return new Standing(changed.role(), changed.epoch(), changed.leader(), changed.configuration(), told.fault());
+    }
+
+    /** Publishes the change, and returns the state that was last reported. Call {@link #tell} afterwards. */
+    public Standing show(Effect.StatusChanged changed) {
+        Standing before = told;
+        told = standing(changed);
+        board.standing(told);
+        return before;
+    }
+
+    /** Notifies listeners and events of the changes since that state. */
+    public void tell(Standing before, Effect.StatusChanged changed) {
+        tellListeners();
+        Instant at = Instant.now();
+        NodeId self = replica.self().node();
+        GroupId group = replica.group();
+        if (before.role() != changed.role()) {
+            replica.publish(new HaEvent.RoleChanged(
+                    at, self, group, before.role(), changed.role(), changed.epoch(), changed.reason()));
+        }
+        Configuration configuration = changed.configuration();
+        if (configuration != null && !Objects.equals(configuration, before.configuration())) {
+            replica.publish(new HaEvent.ConfigurationChanged(at, self, group, configuration));
+            Redundancy redundancy = board.redundancy().follow(configuration);
+            if (redundancy != null) {
+                String reason = configuration.reason() + awaited(changed);
+                board.redundancyLog().changed(redundancy, reason, System.nanoTime());
+                replica.publish(
+                        new HaEvent.RedundancyChanged(at, self, group, redundancy, configuration.epoch(), reason));
+            }
+        }
+    }
+
+    /** Reports that the replica has stopped itself, unless that was reported before. */
+    public void fault(String reason) {
+        Standing before = told;
+        if (before.role() == Role.FAULTED) {
+            return;
+        }
+        told = new Standing(Role.FAULTED, before.epoch(), null, before.configuration(), reason);
+        board.standing(told);
+        NodeId self = replica.self().node();
+        replica.publish(new HaEvent.RoleChanged(
+                Instant.now(), self, replica.group(), before.role(), Role.FAULTED, before.epoch(), reason));
+        replica.publish(new HaEvent.ReplicaFaulted(Instant.now(), self, replica.group(), reason));
+        tellListeners();
+    }
+
+    /**
+     * Returns which nodes must run before this one can be in sync; empty if it is in sync, or connected to the leader.
+     */
+    private String awaited(Effect.StatusChanged changed) {
+        Configuration configuration = changed.configuration();
+        NodeId leader = changed.leader();
+        if (configuration == null
+                || configuration.isInSync(replica.self())
+                || leader != null && replica.node().connected().contains(leader)) {
+            return "";
+        }
+        return "; this node is not in sync and not connected with a leader, which only one of "
+                + configuration.inSync().stream().map(ReplicaId::node).toList() + " can be";
+    }
+
+    /** Notifies the listeners of a change in the status that is not an event of the protocol. */
+    public void tellListeners() {
+        if (!listeners.isEmpty()) {
+            GroupStatus now = replica.status();
+            for (Consumer<GroupStatus> listener : listeners) {
+                replica.node().events().execute(() -> listener.accept(now));
+            }
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package dev.handover.shared;
+
+import dev.handover.Registration;
+import dev.handover.logging.Loggers;
+import dev.handover.shared.Content.Entry;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** A thread that calls a listener with the entries of a map, and then with its changes. */
+final class ChangeNotifier<V> implements Registration, MapListeners.Listener {
+    private static final Logger LOG = Loggers.of(ChangeNotifier.class);
+
+    private final SharedMachine machine;
+    private final String map;
+    private final BiFunction<String, Entry, V> decoder;
+    private final Trie.Difference<V> listener;
+    private final Thread thread;
+    private volatile boolean changed = true;
+    private volatile boolean ended;
+    private volatile boolean closed;
+
+    private Trie<Entry> seen = Trie.empty();
+    /** For each key whose present value cannot be decoded, the entry that the listener has received last. */
+    private final Map<String, Optional<Entry>> lastGood = new HashMap<>();
+
+    private ChangeNotifier(
+            SharedMachine machine, String map, BiFunction<String, Entry, V> decoder, Trie.Difference<V> listener) {
+        this.machine = machine;
+        this.map = map;
+        this.decoder = decoder;
+        this.listener = listener;
+        thread = new Thread(this::run, "handover-" + map + "-changes");
+        thread.setDaemon(true);
+    }
+
+    static <V> Registration start(
+            SharedMachine machine, String map, BiFunction<String, Entry, V> decoder, Trie.Difference<V> listener) {
+        ChangeNotifier<V> watch = new ChangeNotifier<>(machine, map, decoder, listener);
+        machine.mapListeners().add(map, watch);
+        watch.thread.start();
+        return watch;
+    }
+
+    @Override
+    public void changed() {
+        if (!changed) {
+            changed = true;
+            LockSupport.unpark(thread);
+        }
+    }
+
+    @Override
+    public void ended() {
+        ended = true;
+        LockSupport.unpark(thread);
+    }
+
+    private void run() {
+        while (!closed && (changed || !ended)) {
+            if (changed) {
+                changed = false;
+                Trie<Entry> before = seen;
+                seen = machine.content().map(map);
+                seen.differences(before, this::report);
+            } else {
+                LockSupport.park(this);
+            }
+        }
+    }
+
+    private void report(String key, @Nullable Entry old, @Nullable Entry now) {
+        if (closed || isSame(old, now)) {
+            return;
+        }
+        Optional<Entry> good = lastGood.remove(key);
+        Entry before = good == null ? old : good.orElse(null);
+        V after;
+        try {
+            after = now == null ? null : decoder.apply(key, now);
+        } catch (RuntimeException | Error e) {
+            lastGood.put(key, Optional.ofNullable(before));
+            LOG.error("a listener of map '{}' skips a value", map, e);
+            return;
+        }
+        if (before != null || now != null) {
+            call(key, before, after);
+        }
+    }
+
+    private void call(String key, @Nullable Entry before, @Nullable V after) {
+        try {
+            listener.accept(key, before == null ? null : decoder.apply(key, before), after);
+        } catch (RuntimeException | Error e) {
+            LOG.error("a listener of map '{}' has failed", map, e);
+        }
+        if (Thread.interrupted()) { // otherwise this thread could never wait again
+            LOG.debug("a listener of map '{}' has interrupted its thread", map);
+        }
+    }
+
+    /** After a snapshot was installed, all entries are other objects. */
+    private static boolean isSame(@Nullable Entry one, @Nullable Entry other) {
+        return one != null
+                && other != null
+                && one.version() == other.version()
+                && Arrays.equals(one.value(), other.value());
+    }
+
+    /** Ends the thread. A call of the listener that is in progress may end later. */
+    @Override
+    public void close() {
+        closed = true;
+        machine.mapListeners().remove(map, this);
+        LockSupport.unpark(thread);
+    }
+}
