@@ -5,24 +5,28 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.ArchConfiguration;
-import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaCall;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.domain.properties.HasOwner;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.library.dependencies.SliceRule;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The rules of the house that hold in every module; each module's own test calls them and adds its own. */
 public final class HouseRules {
     private HouseRules() {}
 
-    /** Read once in each JVM. Classes of libraries are known by their names only, which takes a fraction of the time. */
+    /**
+     * Read once in each JVM. Classes of libraries are known by their names only, which takes a fraction of the time.
+     */
     private static final class Production {
         static final JavaClasses CLASSES = read("dev.handover");
     }
@@ -46,7 +50,10 @@ public final class HouseRules {
         return Production.CLASSES;
     }
 
-    /** The classes of the examples that the calling module can see. The libraries are checked in their own modules, and cannot use an example. */
+    /**
+     * The classes of the examples that the calling module can see. The libraries are checked in their own modules, and
+     * cannot use an example.
+     */
     public static JavaClasses exampleClasses() {
         return read("dev.handover.examples");
     }
@@ -54,7 +61,9 @@ public final class HouseRules {
     /** Most source files of one package that may all depend on each other. */
     private static final int LARGEST_CIRCLE = 8;
 
-    /** Checks what holds everywhere: which package may use which, no circles between packages, small ones between files. */
+    /**
+     * Checks what holds everywhere: which package may use which, no circles between packages, small ones between files.
+     */
     public static void check(JavaClasses classes) {
         onlyIn(classes, "dev.handover.netty..", "dev.handover.examples..", "io.netty..");
         onlyIn(classes, "dev.handover.election..", "dev.handover.election..", "org.apache..");
@@ -103,17 +112,16 @@ public final class HouseRules {
         assertThat(CommonPool.usesIn(classes))
                 .as("uses of the JDK's common pool, which the application may block; use Timers or an executor")
                 .isEmpty();
-        slices().matching("dev.handover.(**)")
-                .should()
-                .beFreeOfCycles()
-                .ignoreDependency(DescribedPredicate.describe("an API uses its own internals", HouseRules::isInward))
-                .check(classes);
+        checkPackageCircles(classes);
         assertThat(FileCircles.largerThan(LARGEST_CIRCLE, classes))
                 .as("more than %d files of one package that all depend on each other", LARGEST_CIRCLE)
                 .isEmpty();
     }
 
-    /** What a process runs for the first time in its life in a take-over has no lambda in it: linking one then takes longer than all the rest of it. */
+    /**
+     * What a process runs for the first time in its life in a take-over has no lambda in it: linking one then takes
+     * longer than all the rest of it.
+     */
     public static void checkLinksNothing(JavaClasses classes, Map<String, List<String>> methodsOfTypes) {
         methodsOfTypes.forEach((type, methods) -> {
             for (String method : methods) {
@@ -135,10 +143,20 @@ public final class HouseRules {
         });
     }
 
-    /** Internal packages use the values of their API, and its entry points use them. That is the only circle allowed. */
-    private static boolean isInward(Dependency dependency) {
-        String internal = dependency.getOriginClass().getPackageName() + ".internal.";
-        return (dependency.getTargetClass().getBaseComponentType().getPackageName() + ".").startsWith(internal);
+    /** Internal packages use the values of their API, and its entry points use them. No other circle is allowed. */
+    private static void checkPackageCircles(JavaClasses classes) {
+        SliceRule rule = slices().matching("dev.handover.(**)").should().beFreeOfCycles();
+        Set<String> apis = classes.stream()
+                .map(type -> type.getPackageName() + ".")
+                .filter(name -> name.contains(".internal."))
+                .map(name -> name.substring(0, name.indexOf(".internal.")))
+                .collect(Collectors.toSet());
+        for (String api : apis) {
+            rule = rule.ignoreDependency(
+                    JavaClass.Predicates.resideInAPackage(api),
+                    JavaClass.Predicates.resideInAPackage(api + ".internal.."));
+        }
+        rule.check(classes);
     }
 
     private static void onlyIn(JavaClasses classes, String first, String second, String library) {

@@ -15,7 +15,9 @@ public interface Scheduler extends Executor {
     /** Runs the task soon, and again when the delay has passed since it ended, until the registration is closed. */
     Registration every(long delay, TimeUnit unit, Runnable task);
 
-    /** Fails the future with a {@link java.util.concurrent.TimeoutException} unless it completes in time; returns it. */
+    /**
+     * Fails the future with a {@link java.util.concurrent.TimeoutException} unless it completes in time; returns it.
+     */
     <T extends @Nullable Object> CompletableFuture<T> orTimeout(
             CompletableFuture<T> future, long timeout, TimeUnit unit);
 

@@ -115,7 +115,10 @@ class LivenessTlsTest {
         }
     }
 
-    /** What TLS is for here: without it, whoever a name or an address leads to can say that he is the leader, close and refuse. */
+    /**
+     * What TLS is for here: without it, whoever a name or an address leads to can say that he is the leader, close and
+     * refuse.
+     */
     @Test
     void shouldNotBelieveSomebodyWithoutACertificate() throws Exception {
         byte[] hello = ByteBuffer.allocate(16)
@@ -183,7 +186,10 @@ class LivenessTlsTest {
         return count;
     }
 
-    /** What docs/security.md says of the port without TLS: nothing that a stranger sends to it, and no number of strangers, makes evidence. */
+    /**
+     * What docs/security.md says of the port without TLS: nothing that a stranger sends to it, and no number of
+     * strangers, makes evidence.
+     */
     @Test
     void shouldGiveNoEvidenceHoweverManyStrangersCome() throws Exception {
         List<Socket> strangers = new ArrayList<>();

@@ -113,7 +113,9 @@ class CodeGuidesTest {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Returns the source of a class of the replicated log. Other parts of the library have classes of the same name. */
+    /**
+     * Returns the source of a class of the replicated log. Other parts of the library have classes of the same name.
+     */
     private static String source(String name) throws IOException {
         Path file = ProjectFiles.sources(LIBRARY).stream()
                 .filter(path -> path.endsWith(name + ".java")

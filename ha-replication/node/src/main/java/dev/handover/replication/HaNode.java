@@ -13,6 +13,7 @@ import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VoterStatus;
 import dev.handover.event.EventBus;
 import dev.handover.io.IoErrors;
+import dev.handover.replication.internal.NodeEnvironments;
 import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.internal.node.ProfiledNode;
 import dev.handover.replication.internal.node.Replica;
@@ -77,6 +78,10 @@ import org.jspecify.annotations.Nullable;
  * and its transport, and closes them.
  */
 public final class HaNode implements AutoCloseable, Continuity.Source {
+    static {
+        NodeEnvironments.install(node -> node.runtime.environment());
+    }
+
     private final NodeRuntime runtime;
     private final Map<GroupId, LocalLog> logs = new ConcurrentHashMap<>();
 

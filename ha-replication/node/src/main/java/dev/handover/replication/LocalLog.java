@@ -7,6 +7,7 @@ import dev.handover.OverloadedException;
 import dev.handover.Registration;
 import dev.handover.ReplicaClosedException;
 import dev.handover.StaleReadException;
+import dev.handover.internal.Environment;
 import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.internal.calls.CallerSession;
 import dev.handover.replication.internal.calls.EventLoopPort;
@@ -34,7 +35,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The user's view of a {@link Replica}. */
-final class LocalLog implements ReplicatedLog {
+final class LocalLog implements ReplicatedLog, Environment.Holder {
     private static final int MAX_SESSIONS = 4096;
     private static final Duration MAX_STALENESS = Duration.ofDays(30);
 
@@ -57,6 +58,11 @@ final class LocalLog implements ReplicatedLog {
             hosted.attach(
                     new MachineHost(replica, stateMachine instanceof HostedStateMachine ? this : null, continuesLog));
         }
+    }
+
+    @Override
+    public Environment environment() {
+        return replica.environment();
     }
 
     @Override

@@ -23,7 +23,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 
-/** The groups of one node with real files, and a load on them: the commands of each are 1, 2, and so on, several on their way at any time. */
+/**
+ * The groups of one node with real files, and a load on them: the commands of each are 1, 2, and so on, several on
+ * their way at any time.
+ */
 final class ManyLogs implements AutoCloseable {
     static final StorageOptions OPTIONS =
             StorageOptions.defaults().withSegmentBytes(1 << 20).withReserveBytes(0);

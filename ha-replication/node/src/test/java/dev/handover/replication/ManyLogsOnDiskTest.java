@@ -45,7 +45,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Many logs of a node on real files, whose ends are forced together in a journal: nothing acknowledged is lost, whatever happens. */
+/**
+ * Many logs of a node on real files, whose ends are forced together in a journal: nothing acknowledged is lost,
+ * whatever happens.
+ */
 @Timeout(90)
 @Tag(Tier.SYSTEM)
 class ManyLogsOnDiskTest {
@@ -250,7 +253,10 @@ class ManyLogsOnDiskTest {
         }
     }
 
-    /** All at its end, they would keep everybody waiting. A log writes so little in a lap here that it has no other reason to be forced. */
+    /**
+     * All at its end, they would keep everybody waiting. A log writes so little in a lap here that it has no other
+     * reason to be forced.
+     */
     @Test
     void shouldForceTheSegmentsBeforeTheLapIsOver() throws Exception {
         int groups = 2 * GROUPS;
@@ -349,7 +355,10 @@ class ManyLogsOnDiskTest {
         return journal;
     }
 
-    /** Its write takes the device's time, and more where a segment begins: for many logs at once that would keep all waiting for seconds. */
+    /**
+     * Its write takes the device's time, and more where a segment begins: for many logs at once that would keep all
+     * waiting for seconds.
+     */
     @Test
     void shouldForceTheFrameOfTheOthersWhileOneIsWrittenToItsSegment() throws Exception {
         ManyLogs a = node("a", GROUPS, JOURNAL_BYTES);
@@ -479,7 +488,10 @@ class ManyLogsOnDiskTest {
         a.nothingIsLost();
     }
 
-    /** In the same round as a log that is forced for itself. Which thread takes what is a matter of chance: if it is not so, all go on. */
+    /**
+     * In the same round as a log that is forced for itself. Which thread takes what is a matter of chance: if it is not
+     * so, all go on.
+     */
     private static boolean hang(ManyLogs node) {
         FaultyDisk disk = node.disk();
         disk.stallForcesFrom(".*-disk-[0-9]+", JOURNALS, SEGMENTS); // in nearly all rounds, the disk thread is first

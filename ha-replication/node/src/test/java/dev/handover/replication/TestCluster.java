@@ -35,7 +35,10 @@ public final class TestCluster implements AutoCloseable {
     /** Where real logs live; null for logs in memory. */
     Path onDisk;
 
-    /** The disks of the nodes, by name, on which faults can be ordered; used with {@link #onDisk} where {@link #faultyDisks} is not null. */
+    /**
+     * The disks of the nodes, by name, on which faults can be ordered; used with {@link #onDisk} where {@link
+     * #faultyDisks} is not null.
+     */
     final Map<String, FaultyDisk> disks = new ConcurrentHashMap<>();
 
     /** How logs are stored on faulty disks; null for the real disk. */

@@ -5,11 +5,12 @@
 /*
  * `SharedMachine` applies `Request`s to a `Content`, which is immutable, so that readers, snapshots and listeners never
  * delay commands. `Trie` is the map in it. `Calls` sends requests and waits for answers.
- * Maps: `Updates` runs `compute` and `replace`, `ChangeNotifier` calls a listener, `SteadyClock` measures times to live,
- * and `Expiry` removes entries that are due.
+ * Maps: `Updates` runs `compute` and `replace`, `ChangeNotifier` calls a listener, `SteadyClock` measures times to
+ * live, and `Expiry` removes entries that are due.
  * Locks: `LockManager` has those of this process. `LockSupervisor` frees those of processes that are gone
  * (`EndedProcesses`, `SilenceDetector`).
- * Rate limits: `LimitBucket` gives permits, `LimitReporter` reports them to a `LimitGroup`, and `LimitCosts` charges them.
+ * Rate limits: `LimitBucket` gives permits, `LimitReporter` reports them to a `LimitGroup`, and `LimitCosts` charges
+ * them.
  * Memory: `Quota` announces a state's part of the `HeapBudget` of its process.
  */
 @NullMarked

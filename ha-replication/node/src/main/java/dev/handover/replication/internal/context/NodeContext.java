@@ -7,6 +7,7 @@ import dev.handover.continuity.FailoverRecorder;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.StoreDescription;
 import dev.handover.event.EventBus;
+import dev.handover.internal.Environment;
 import dev.handover.replication.internal.calls.Applier;
 import dev.handover.replication.internal.disk.DiskWriter;
 import dev.handover.replication.internal.history.HistorySearch;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** What the parts of a replica use of their node: options, threads, and information about other nodes. Any thread. */
 public interface NodeContext {
+    /** Returns the clocks, timers, threads and random numbers of the process. */
+    Environment environment();
+
     NodeOptions options();
 
     /** The thread of the state machines. */

@@ -6,6 +6,7 @@ import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
 import dev.handover.ReplicaId;
 import dev.handover.event.HaEvent;
+import dev.handover.internal.Environment;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.internal.disk.LogWrites;
 import dev.handover.replication.internal.values.Standing;
@@ -33,6 +34,10 @@ public interface ReplicaContext {
     String label();
 
     NodeContext node();
+
+    default Environment environment() {
+        return node().environment();
+    }
 
     LogStore store();
 

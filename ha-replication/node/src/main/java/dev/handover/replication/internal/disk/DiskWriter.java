@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 /**
  * The only thread that writes to the disk for all groups of a node. It takes all waiting tasks, executes them in order,
  * and syncs each log once. Meanwhile, the next batch gathers (group commit). The logs of several groups are synced in
- * parallel ({@link ParallelSync}). When many groups are written to continuously, their logs are synced together in a journal
- * ({@link JournaledLogs}).
+ * parallel ({@link ParallelSync}). When many groups are written to continuously, their logs are synced together in a
+ * journal ({@link JournaledLogs}).
  */
 public final class DiskWriter extends Worker {
     private static final Logger LOG = Loggers.of(DiskWriter.class);

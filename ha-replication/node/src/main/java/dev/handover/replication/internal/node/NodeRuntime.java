@@ -15,6 +15,7 @@ import dev.handover.coordination.Member;
 import dev.handover.coordination.MemberAttributes;
 import dev.handover.coordination.StoreDescription;
 import dev.handover.event.EventBus;
+import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.StateMachine;
@@ -75,6 +76,7 @@ public final class NodeRuntime implements SlownessMonitor.Host {
     /** Maximal number of bytes that a message with one command has besides the command. */
     private static final int FRAME_MARGIN = 4096;
 
+    private final Environment environment;
     private final NodeId self;
     private final NodeOptions options;
     private final Transport transport;
@@ -117,6 +119,7 @@ public final class NodeRuntime implements SlownessMonitor.Host {
             Path directory,
             LogStores logStores,
             Journals journals) {
+        environment = Environment.of(directory);
         SharedResources.take(transport, configurationStore);
         ArchiveSettings archive = options.archive();
         if (archive != null) {
@@ -256,6 +259,11 @@ public final class NodeRuntime implements SlownessMonitor.Host {
     @Override
     public NodeId self() {
         return self;
+    }
+
+    @Override
+    public Environment environment() {
+        return environment;
     }
 
     @Override

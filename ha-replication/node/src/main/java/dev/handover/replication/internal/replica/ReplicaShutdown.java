@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Ends a replica: in order, because of a fault, or immediately. {@link StopSequence} executes the steps of an orderly end.
- * On the event loop, except where noted.
+ * Ends a replica: in order, because of a fault, or immediately. {@link StopSequence} executes the steps of an orderly
+ * end. On the event loop, except where noted.
  */
 public final class ReplicaShutdown {
     /** The replica that ends. */

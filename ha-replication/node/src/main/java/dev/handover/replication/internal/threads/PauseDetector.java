@@ -4,9 +4,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Detects that the whole process was paused for two seconds or more, for example because a virtual machine was
- * suspended or the process was stopped. It does not matter which thread runs first afterwards. {@code StoreMonitor} calls
- * {@link #beat} four times a second. Some clocks stop while a machine is suspended, so two clocks are compared. Any
- * thread.
+ * suspended or the process was stopped. It does not matter which thread runs first afterwards. {@code StoreMonitor}
+ * calls {@link #beat} four times a second. Some clocks stop while a machine is suspended, so two clocks are compared.
+ * Any thread.
  */
 public final class PauseDetector {
     /**
