@@ -13,6 +13,7 @@ import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VoterStatus;
 import dev.handover.event.EventBus;
 import dev.handover.io.IoErrors;
+import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.internal.NodeEnvironments;
 import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.internal.node.ProfiledNode;
@@ -126,6 +127,9 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
         Outbox outbox = stateMachine.outbox();
         if (outbox != null) {
             OutboxParts.state(outbox).checkFree();
+        }
+        if (stateMachine.unwrap() instanceof HostedStateMachine hosted) {
+            hosted.runIn(runtime.environment());
         }
         Replica replica = runtime.join(group, stateMachine);
         LocalLog log = new LocalLog(runtime, replica, stateMachine);

@@ -1,13 +1,14 @@
 package dev.handover.shared;
 
 import dev.handover.Registration;
+import dev.handover.internal.Environment;
+import dev.handover.internal.ManagedThread;
 import dev.handover.logging.Loggers;
 import dev.handover.shared.Content.Entry;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,7 +21,7 @@ final class ChangeNotifier<V> implements Registration, MapListeners.Listener {
     private final String map;
     private final BiFunction<String, Entry, V> decoder;
     private final Trie.Difference<V> listener;
-    private final Thread thread;
+    private final ManagedThread thread;
     private volatile boolean changed = true;
     private volatile boolean ended;
     private volatile boolean closed;
@@ -35,8 +36,7 @@ final class ChangeNotifier<V> implements Registration, MapListeners.Listener {
         this.map = map;
         this.decoder = decoder;
         this.listener = listener;
-        thread = new Thread(this::run, "handover-" + map + "-changes");
-        thread.setDaemon(true);
+        thread = machine.environment().newLoop("handover-" + map + "-changes", this::turn);
     }
 
     static <V> Registration start(
@@ -51,27 +51,29 @@ final class ChangeNotifier<V> implements Registration, MapListeners.Listener {
     public void changed() {
         if (!changed) {
             changed = true;
-            LockSupport.unpark(thread);
+            thread.wake();
         }
     }
 
     @Override
     public void ended() {
         ended = true;
-        LockSupport.unpark(thread);
+        thread.wake();
     }
 
-    private void run() {
-        while (!closed && (changed || !ended)) {
-            if (changed) {
-                changed = false;
-                Trie<Entry> before = seen;
-                seen = machine.content().map(map);
-                seen.differences(before, this::report);
-            } else {
-                LockSupport.park(this);
-            }
+    private long turn() {
+        boolean last = ended; // read first, so that a change just before the end is still reported
+        if (closed) {
+            return ManagedThread.END;
         }
+        if (!changed) {
+            return last ? ManagedThread.END : Environment.FOREVER;
+        }
+        changed = false;
+        Trie<Entry> before = seen;
+        seen = machine.content().map(map);
+        seen.differences(before, this::report);
+        return 0; // a listener that has waited may have consumed the next wake-up
     }
 
     private void report(String key, @Nullable Entry old, @Nullable Entry now) {
@@ -117,6 +119,6 @@ final class ChangeNotifier<V> implements Registration, MapListeners.Listener {
     public void close() {
         closed = true;
         machine.mapListeners().remove(map, this);
-        LockSupport.unpark(thread);
+        thread.wake();
     }
 }

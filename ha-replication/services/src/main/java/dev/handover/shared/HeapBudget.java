@@ -1,8 +1,8 @@
 package dev.handover.shared;
 
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
-import dev.handover.timing.Timers;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -10,7 +10,8 @@ import org.slf4j.Logger;
 /** The memory that all shared states of a process have together. Any thread. */
 final class HeapBudget {
     private static final Logger LOG = Loggers.of(HeapBudget.class);
-    static final HeapBudget OF_PROCESS = new HeapBudget(Runtime.getRuntime().maxMemory() / 4);
+    /** The budget of a simulated process, which must not depend on the JVM that runs the simulation. */
+    private static final long SIMULATED_BYTES = 256L << 20;
 
     /** A shared state. */
     interface User {
@@ -18,15 +19,23 @@ final class HeapBudget {
         void budgetChanged();
     }
 
+    private final Environment environment;
     private final long bytes;
 
     // Guarded by this.
-    private final Map<User, Long> users = new HashMap<>();
+    private final Map<User, Long> users = new LinkedHashMap<>();
     private long used;
     private boolean warned;
 
-    HeapBudget(long bytes) {
+    HeapBudget(Environment environment, long bytes) {
+        this.environment = environment;
         this.bytes = bytes;
+    }
+
+    /** Returns the budget of a process: a quarter of its heap. */
+    static HeapBudget of(Environment environment) {
+        long bytes = environment == Environment.SYSTEM ? Runtime.getRuntime().maxMemory() / 4 : SIMULATED_BYTES;
+        return environment.shared(HeapBudget.class, own -> new HeapBudget(own, bytes));
     }
 
     long bytes() {
@@ -71,6 +80,6 @@ final class HeapBudget {
                     bytes >> 20);
         }
         List<User> all = List.copyOf(users.keySet());
-        Timers.SHARED.execute(() -> all.forEach(User::budgetChanged));
+        environment.timers().execute(() -> all.forEach(User::budgetChanged));
     }
 }

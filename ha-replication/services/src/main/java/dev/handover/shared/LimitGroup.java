@@ -2,11 +2,11 @@ package dev.handover.shared;
 
 import dev.handover.Configuration;
 import dev.handover.NodeId;
+import dev.handover.internal.Environment;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.internal.HostedStateMachine.Host;
 import dev.handover.shared.LimitReporter.Mode;
 import dev.handover.shared.LimitReporter.Share;
-import dev.handover.timing.Timers;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -16,23 +16,26 @@ final class LimitGroup implements LimitReporter.Group {
     /** How long the replica's status is used, because each permit needs it. */
     private static final long STATUS_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    private final Environment environment;
     private final Calls calls;
     private final SharedMachine machine;
     private final Quota quota;
     private final CopyConfirmations confirmations;
-    private volatile Share share = new Share(Mode.UNKNOWN, 1, 0, System.nanoTime());
+    private volatile Share share;
     private volatile long lookedNanos;
 
     LimitGroup(Calls calls, SharedMachine machine, Quota quota, CopyConfirmations confirmations) {
+        environment = calls.environment();
         this.calls = calls;
         this.machine = machine;
         this.quota = quota;
         this.confirmations = confirmations;
+        share = new Share(Mode.UNKNOWN, 1, 0, environment.nanoTime());
     }
 
     @Override
     public long nanoTime() {
-        return System.nanoTime();
+        return environment.nanoTime();
     }
 
     @Override
@@ -42,7 +45,7 @@ final class LimitGroup implements LimitReporter.Group {
 
     @Override
     public void after(long nanos, Runnable task) {
-        Timers.SHARED.after(nanos, TimeUnit.NANOSECONDS, task);
+        environment.timers().after(nanos, TimeUnit.NANOSECONDS, task);
     }
 
     @Override
@@ -58,6 +61,11 @@ final class LimitGroup implements LimitReporter.Group {
     @Override
     public boolean hasRoom() {
         return quota.hasRoomForLimit();
+    }
+
+    @Override
+    public boolean keepsUnusedBuckets() {
+        return environment != Environment.SYSTEM;
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.nio.LongBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -83,6 +84,11 @@ final class LimitReporter {
         /** Returns whether there is memory for another limit. */
         boolean hasRoom();
 
+        /** Returns whether buckets stay until the end, because a simulation must not depend on garbage collections. */
+        default boolean keepsUnusedBuckets() {
+            return false;
+        }
+
         /** Begins to have this replica's copy confirmed. */
         void startConfirmations();
 
@@ -103,6 +109,7 @@ final class LimitReporter {
 
     private final Group group;
     private final Map<Key, Known> known = new ConcurrentHashMap<>();
+    private final Collection<LimitBucket> kept = new ConcurrentLinkedQueue<>();
     private final ReferenceQueue<LimitBucket> unused = new ReferenceQueue<>();
     private final ConcurrentLinkedQueue<LimitBucket> queue = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean busy = new AtomicBoolean();
@@ -139,6 +146,9 @@ final class LimitReporter {
             bucket = new LimitBucket(this, name, permits, perNanos);
             Known next = new Known(key, bucket, unused);
             if (present == null ? known.putIfAbsent(key, next) == null : known.replace(key, present, next)) {
+                if (group.keepsUnusedBuckets()) {
+                    kept.add(bucket);
+                }
                 return bucket;
             }
         }

@@ -3,6 +3,7 @@ package dev.handover.shared;
 import dev.handover.HandoverException;
 import dev.handover.NotLeaderException;
 import dev.handover.RedundancyException;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.shared.Content.Claim;
 import dev.handover.shared.Content.LockState;
@@ -12,12 +13,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -37,33 +38,59 @@ final class LockManager implements Runnable {
     /** Given to a waiting call instead of a token. */
     private static final long ASK_AGAIN = 0;
 
+    private final Environment environment;
     private final Calls calls;
     private final SharedMachine machine;
     private final String node;
-    private final UUID process = UUID.randomUUID();
+    private final UUID process;
     private final LockSupervisor supervisor;
     private final AtomicLong requests = new AtomicLong();
     private final Map<Claim, Waiter> waiters = new ConcurrentHashMap<>();
     /** Claims that are not released yet. */
     private final Set<Claim> own = ConcurrentHashMap.newKeySet();
 
-    private final AtomicLong leaseEndNanos = new AtomicLong(System.nanoTime());
-    private volatile long nextSignNanos = System.nanoTime();
+    private final AtomicLong leaseEndNanos;
+    private volatile long nextSignNanos;
     private volatile CompletableFuture<?> releases = CompletableFuture.completedFuture(null);
     private volatile Trie<LockState> seen;
 
     /** A call that waits for a lock. */
-    private static final class Waiter {
-        final BlockingQueue<Long> tokens = new LinkedBlockingQueue<>();
+    private final class Waiter {
+        private final Thread thread = Thread.currentThread();
+        private final Queue<Long> tokens = new ConcurrentLinkedQueue<>();
         /** Whether the group has answered the request, and queued it. */
         volatile boolean queued;
         /** Whether the group may have the request. */
         boolean sent;
+
+        void offer(long token) {
+            tokens.add(token);
+            environment.unpark(thread);
+        }
+
+        /** Returns the next token; null if there is none within this time. */
+        @Nullable
+        Long poll(long nanos) throws InterruptedException {
+            long begun = environment.nanoTime();
+            while (!Thread.interrupted()) {
+                Long token = tokens.poll();
+                long left = nanos - (environment.nanoTime() - begun);
+                if (token != null || left <= 0) {
+                    return token;
+                }
+                environment.park(left);
+            }
+            throw new InterruptedException();
+        }
     }
 
     LockManager(Calls calls, SharedMachine machine) {
+        environment = calls.environment();
         this.calls = calls;
         this.machine = machine;
+        process = environment.randomUuid();
+        leaseEndNanos = new AtomicLong(environment.nanoTime());
+        nextSignNanos = environment.nanoTime();
         node = calls.log().status().self().node().value();
         supervisor = new LockSupervisor(calls, machine, process, this::maintain, this::wakeAll);
         seen = machine.content().locks();
@@ -82,7 +109,7 @@ final class LockManager implements Runnable {
                 if (lock != null && (old == null || old.token() != lock.token())) {
                     Waiter waiter = waiters.get(lock.holder());
                     if (waiter != null) {
-                        waiter.tokens.add(lock.token());
+                        waiter.offer(lock.token());
                     }
                 }
             });
@@ -135,7 +162,7 @@ final class LockManager implements Runnable {
     /** Returns the token; 0 if the lock was not granted in time. */
     private long acquire(Request.Lock request, Waiter waiter, long patienceNanos, long answerNanos)
             throws InterruptedException {
-        long sentNanos = System.nanoTime();
+        long sentNanos = environment.nanoTime();
         long token;
         try {
             token = Answers.number(calls.submit(request, answerNanos));
@@ -149,10 +176,10 @@ final class LockManager implements Runnable {
         waiter.sent = true;
         renewed(sentNanos);
         supervisor.start();
-        long begun = System.nanoTime();
+        long begun = environment.nanoTime();
         while (token == 0) {
             waiter.queued = true;
-            Long next = waiter.tokens.poll(patienceNanos - (System.nanoTime() - begun), TimeUnit.NANOSECONDS);
+            Long next = waiter.poll(patienceNanos - (environment.nanoTime() - begun));
             waiter.queued = false;
             if (next == null) {
                 return 0;
@@ -182,7 +209,7 @@ final class LockManager implements Runnable {
     }
 
     boolean isHeld(String name, Claim claim, long token) {
-        long begun = System.nanoTime();
+        long begun = environment.nanoTime();
         long leaseNanos = leaseEndNanos.get() - begun;
         long patienceNanos = Math.max(leaseNanos, CHECK_NANOS);
         try {
@@ -194,7 +221,7 @@ final class LockManager implements Runnable {
                         LockState lock = machine.content().locks().get(name);
                         return lock != null && lock.holder().equals(claim) && lock.token() == token;
                     },
-                    patienceNanos - (System.nanoTime() - begun));
+                    patienceNanos - (environment.nanoTime() - begun));
         } catch (HandoverException e) {
             LOG.debug("lock '{}' cannot be confirmed", name, e);
             return false;
@@ -202,7 +229,7 @@ final class LockManager implements Runnable {
     }
 
     private void renewNow() {
-        long sentNanos = System.nanoTime();
+        long sentNanos = environment.nanoTime();
         try {
             calls.submit(new Request.Alive(process), CHECK_NANOS);
             renewed(sentNanos);
@@ -220,7 +247,7 @@ final class LockManager implements Runnable {
         waiters.forEach((claim, waiter) -> {
             if (waiter.queued && !known.containsKey(claim)) { // it was dropped because this process was silent
                 waiter.queued = false;
-                waiter.tokens.add(ASK_AGAIN);
+                waiter.offer(ASK_AGAIN);
             }
         });
         if (!calls.followsOtherSite()) {
@@ -254,7 +281,7 @@ final class LockManager implements Runnable {
     }
 
     private void signOfLife() {
-        long nanos = System.nanoTime();
+        long nanos = environment.nanoTime();
         if (own.isEmpty() || nanos - nextSignNanos < 0) {
             return;
         }
@@ -277,7 +304,7 @@ final class LockManager implements Runnable {
     /** Lets waiting calls ask again, which fails because the replica has ended. */
     private void wakeAll() {
         machine.unlisten(this);
-        waiters.values().forEach(waiter -> waiter.tokens.add(ASK_AGAIN));
+        waiters.values().forEach(waiter -> waiter.offer(ASK_AGAIN));
     }
 
     /** Returns whether this process looks after locks, which it does while any process has one. */

@@ -3,11 +3,11 @@ package dev.handover.shared;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.Role;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.internal.HostedStateMachine.Host;
 import dev.handover.shared.Content.Process;
-import dev.handover.timing.Timers;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -28,6 +28,7 @@ final class LockSupervisor {
     /** A command that frees the locks of a process whose last sign of life has this index. */
     private record Freeing(long index, long nanos) {}
 
+    private final Environment environment;
     private final Calls calls;
     private final SharedMachine machine;
     private final String node;
@@ -49,6 +50,7 @@ final class LockSupervisor {
      * @param onEnd called when the replica has ended
      */
     LockSupervisor(Calls calls, SharedMachine machine, UUID process, Predicate<Content> ownLocks, Runnable onEnd) {
+        environment = calls.environment();
         this.calls = calls;
         this.machine = machine;
         this.process = process;
@@ -69,7 +71,7 @@ final class LockSupervisor {
     /** Begins to look at the locks regularly, until there are none. */
     synchronized void start() {
         if (looks == null && !ended) {
-            looks = Timers.SHARED.every(LOOK_MILLIS, TimeUnit.MILLISECONDS, this::look);
+            looks = environment.timers().every(LOOK_MILLIS, TimeUnit.MILLISECONDS, this::look);
             news = calls.log().onStatus(status -> look()); // at once after a failover or the end of another instance
         }
     }
@@ -121,9 +123,9 @@ final class LockSupervisor {
         });
         if (!leads) {
             silence.clear();
-        } else if (silence.look(others, status.epoch(), System.nanoTime()) && !probing) {
+        } else if (silence.look(others, status.epoch(), environment.nanoTime()) && !probing) {
             probing = true;
-            long sentNanos = System.nanoTime();
+            long sentNanos = environment.nanoTime();
             calls.send(new Request.Alive(process))
                     .whenComplete((answer, failure) -> probed(failure == null, sentNanos));
         }
@@ -140,7 +142,7 @@ final class LockSupervisor {
 
     private synchronized void probed(boolean written, long sentNanos) {
         probing = false;
-        silence.probed(written, sentNanos, System.nanoTime());
+        silence.probed(written, sentNanos, environment.nanoTime());
         machine.content().processes().forEach((id, owner) -> {
             if (silence.isSilent(id, owner, sentNanos)) {
                 free(
@@ -153,7 +155,7 @@ final class LockSupervisor {
 
     /** Gives the locks of a process to others, unless it has sent something meanwhile. */
     private void free(String id, Process owner, String why) {
-        long nanos = System.nanoTime();
+        long nanos = environment.nanoTime();
         Freeing before = freed.get(id);
         boolean again = before != null && before.index == owner.seen();
         if (before != null && again && nanos - before.nanos < AGAIN_NANOS) {

@@ -1,8 +1,9 @@
 package dev.handover.shared;
 
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The listeners of maps by name, so that a command wakes only those of the maps that it changes. Any thread. */
 final class MapListeners {
@@ -14,12 +15,12 @@ final class MapListeners {
         void ended();
     }
 
-    private final Map<String, Set<Listener>> byMap = new ConcurrentHashMap<>();
+    private final Map<String, List<Listener>> byMap = new ConcurrentHashMap<>();
     private volatile boolean ended;
 
     void add(String map, Listener listener) {
         byMap.compute(map, (name, present) -> {
-            Set<Listener> all = present == null ? ConcurrentHashMap.newKeySet() : present;
+            List<Listener> all = present == null ? new CopyOnWriteArrayList<>() : present;
             all.add(listener);
             return all;
         });
@@ -34,8 +35,8 @@ final class MapListeners {
 
     void changed(Trie<Content.Table> before, Trie<Content.Table> after) {
         if (!byMap.isEmpty()) {
-            after.differences(
-                    before, (map, old, now) -> byMap.getOrDefault(map, Set.of()).forEach(Listener::changed));
+            after.differences(before, (map, old, now) -> byMap.getOrDefault(map, List.of())
+                    .forEach(Listener::changed));
         }
     }
 

@@ -2,8 +2,8 @@ package dev.handover.shared;
 
 import dev.handover.Configuration;
 import dev.handover.Registration;
+import dev.handover.internal.Environment;
 import dev.handover.replication.GroupStatus;
-import dev.handover.timing.Timers;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +25,7 @@ final class Quota implements HeapBudget.User, Runnable {
 
     private static final long AGAIN_MILLIS = 1000;
 
+    private final Environment environment;
     private final Calls calls;
     private final SharedMachine machine;
     private final HeapBudget budget;
@@ -42,6 +43,7 @@ final class Quota implements HeapBudget.User, Runnable {
     private @Nullable Long applied;
 
     Quota(Calls calls, SharedMachine machine, HeapBudget budget) {
+        environment = calls.environment();
         this.calls = calls;
         this.machine = machine;
         this.budget = budget;
@@ -116,7 +118,7 @@ final class Quota implements HeapBudget.User, Runnable {
             budget.remove(this);
             return;
         }
-        Timers.SHARED.after(failure == null ? 0 : AGAIN_MILLIS, TimeUnit.MILLISECONDS, () -> {
+        environment.timers().after(failure == null ? 0 : AGAIN_MILLIS, TimeUnit.MILLISECONDS, () -> {
             synchronized (this) {
                 sending = false;
                 applied = failure == null ? room.bytes() : null;

@@ -1,6 +1,7 @@
 package dev.handover.shared;
 
 import dev.handover.CommandRejectedException;
+import dev.handover.internal.Environment;
 import dev.handover.replication.Command;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.StateSnapshot;
@@ -28,8 +29,10 @@ final class SharedMachine implements StateMachine, HostedStateMachine {
     private final MapListeners mapListeners = new MapListeners();
     private final SteadyClock clock = new SteadyClock();
     private final Consumer<SharedMachine> onAttach;
-    private volatile Content content = Content.EMPTY;
+    private volatile Environment environment;
+    private volatile Content content;
     private volatile long lastIndex;
+    private volatile boolean wasRestored;
     /** The log time until which the permits of some rate limit are used up. */
     private volatile long usedUpMillis;
 
@@ -43,13 +46,23 @@ final class SharedMachine implements StateMachine, HostedStateMachine {
         void end();
     }
 
+    /** Creates a state machine for tests, which does nothing when it is attached. */
     SharedMachine() {
-        this(machine -> {});
+        this(Environment.SYSTEM, machine -> {});
     }
 
-    /** @param onAttach called when a node has joined a group with this state machine */
-    SharedMachine(Consumer<SharedMachine> onAttach) {
+    /**
+     * @param environment used until {@link #runIn} replaces it
+     * @param onAttach called when a node has joined a group with this state machine
+     */
+    SharedMachine(Environment environment, Consumer<SharedMachine> onAttach) {
+        this.environment = environment;
         this.onAttach = onAttach;
+        content = Content.empty(KeyHash.of(environment));
+    }
+
+    Environment environment() {
+        return environment;
     }
 
     /** Returns the newest state of this replica. */
@@ -105,6 +118,16 @@ final class SharedMachine implements StateMachine, HostedStateMachine {
     }
 
     @Override
+    public void runIn(Environment next) {
+        if (next != environment) {
+            environment = next;
+            if (lastIndex == 0 && !wasRestored) { // entries keep the hash function with which they were added
+                content = Content.empty(KeyHash.of(next));
+            }
+        }
+    }
+
+    @Override
     public void attach(Host replica) {
         host = replica;
         detached = false;
@@ -142,7 +165,7 @@ final class SharedMachine implements StateMachine, HostedStateMachine {
 
     @Override
     public long timeMillis(long wallMillis, boolean settled) {
-        long nanos = System.nanoTime();
+        long nanos = environment.nanoTime();
         if (settled && !hasDeadlines(clock.estimate(nanos))) {
             clock.set(wallMillis, nanos);
         }
@@ -151,7 +174,7 @@ final class SharedMachine implements StateMachine, HostedStateMachine {
 
     @Override
     public void skipTo(long millis) {
-        clock.skipTo(millis, System.nanoTime());
+        clock.skipTo(millis, environment.nanoTime());
     }
 
     /** Returns whether a jump of the log's time would end something too early. */
@@ -170,7 +193,7 @@ final class SharedMachine implements StateMachine, HostedStateMachine {
 
     @Override
     public byte[] apply(Command command) {
-        clock.observe(command.timestampMillis(), System.nanoTime(), hasDeadlines(command.timestampMillis()));
+        clock.observe(command.timestampMillis(), environment.nanoTime(), hasDeadlines(command.timestampMillis()));
         byte[] answer = apply(content, Request.of(command.payload()), command);
         lastIndex = command.index();
         return answer;
@@ -272,7 +295,7 @@ final class SharedMachine implements StateMachine, HostedStateMachine {
 
     @Override
     public void onLeader(long epoch) {
-        clock.lead(System.nanoTime());
+        clock.lead(environment.nanoTime());
         listeners.forEach(Runnable::run); // the leader has more to do
     }
 
@@ -289,7 +312,8 @@ final class SharedMachine implements StateMachine, HostedStateMachine {
 
     @Override
     public void restore(InputStream in) throws IOException {
-        Content restored = ContentCodec.read(new DataInputStream(new BufferedInputStream(in)));
+        Content restored = ContentCodec.read(new DataInputStream(new BufferedInputStream(in)), content.cleared());
+        wasRestored = true;
         restored.limits().all().forEach((name, limit) -> noteDebt(restored.limits(), limit));
         become(restored);
     }

@@ -1,14 +1,11 @@
 package dev.handover.shared;
 
 import dev.handover.OverloadedException;
+import dev.handover.internal.Environment;
 import dev.handover.shared.Content.Entry;
 import dev.handover.shared.Request.Condition;
 import dev.handover.shared.Request.Key;
 import java.util.Arrays;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,20 +36,20 @@ final class Updates {
         Update<R> apply(@Nullable Entry present);
     }
 
-    /** The calls of this instance for one key. */
-    private record Queue(ReentrantLock lock, int calls) {}
-
+    private final Environment environment;
     private final Calls calls;
     private final SharedMachine machine;
     private final LockManager locks;
-    private final Map<Key, Queue> queues = new ConcurrentHashMap<>();
+    private final KeyQueues queues;
     /** The token of a turn that has not ended in time, and for which no further call waits. */
     private volatile long stuckToken;
 
     Updates(Calls calls, SharedMachine machine, LockManager locks) {
+        environment = calls.environment();
         this.calls = calls;
         this.machine = machine;
         this.locks = locks;
+        queues = new KeyQueues(environment);
     }
 
     /** Returns the entry in this instance's copy; null if there is none, or its time to live has ended. */
@@ -68,27 +65,20 @@ final class Updates {
     <R> @Nullable R update(String map, String key, Updater<R> function) {
         calls.opened();
         Call<R> call = new Call<>(new Key(map, key), function);
-        ReentrantLock lock = queues.merge(
-                        call.key,
-                        new Queue(new ReentrantLock(true), 1),
-                        (present, fresh) -> new Queue(present.lock, present.calls + 1))
-                .lock;
         try {
-            if (!lock.tryLock(call.nanosToWait(), TimeUnit.NANOSECONDS)) {
+            if (!queues.enter(call.key, call.nanosToWait())) {
                 throw call.late("earlier calls of this instance for the key have not ended");
             }
             try {
                 return call.run();
             } finally {
                 call.endTurn();
-                lock.unlock();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw call.refusal("this thread was interrupted while it waited for its turn");
         } finally {
-            queues.computeIfPresent(
-                    call.key, (same, queue) -> queue.calls == 1 ? null : new Queue(queue.lock, queue.calls - 1));
+            queues.leave(call.key);
         }
     }
 
@@ -105,7 +95,7 @@ final class Updates {
         final Key key;
         private final Updater<R> function;
         private final long timeoutNanos = calls.timeout().toNanos();
-        private long deadlineNanos = System.nanoTime() + timeoutNanos;
+        private long deadlineNanos = environment.nanoTime() + timeoutNanos;
         private int runs;
         private boolean askedForTurn;
         private @Nullable SharedLock turn;
@@ -116,7 +106,7 @@ final class Updates {
         }
 
         private long nanosLeft() {
-            return deadlineNanos - System.nanoTime();
+            return deadlineNanos - environment.nanoTime();
         }
 
         long nanosToWait() {
@@ -164,12 +154,12 @@ final class Updates {
         }
 
         private Update<R> apply(@Nullable Entry present) {
-            long begun = System.nanoTime();
+            long begun = environment.nanoTime();
             try {
                 return function.apply(present);
             } finally {
                 if (runs++ == 0) {
-                    deadlineNanos += System.nanoTime() - begun;
+                    deadlineNanos += environment.nanoTime() - begun;
                 }
             }
         }

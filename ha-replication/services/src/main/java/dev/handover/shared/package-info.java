@@ -4,9 +4,10 @@
  */
 /*
  * `SharedMachine` applies `Request`s to a `Content`, which is immutable, so that readers, snapshots and listeners never
- * delay commands. `Trie` is the map in it. `Calls` sends requests and waits for answers.
- * Maps: `Updates` runs `compute` and `replace`, `ChangeNotifier` calls a listener, `SteadyClock` measures times to
- * live, and `Expiry` removes entries that are due.
+ * delay commands. `Trie` is the map in it, with the `KeyHash` of its process. `Calls` sends requests and waits for
+ * answers. The machine has the `Environment` of its node, and all other parts get it there.
+ * Maps: `Updates` runs `compute` and `replace` in the order of its `KeyQueues`, `ChangeNotifier` calls a listener,
+ * `SteadyClock` measures times to live, and `Expiry` removes entries that are due.
  * Locks: `LockManager` has those of this process. `LockSupervisor` frees those of processes that are gone
  * (`EndedProcesses`, `SilenceDetector`).
  * Rate limits: `LimitBucket` gives permits, `LimitReporter` reports them to a `LimitGroup`, and `LimitCosts` charges

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.OverloadedException;
+import dev.handover.internal.Environment;
 import dev.handover.replication.StateMachine;
 import dev.handover.testkit.InMemoryCluster;
 import java.time.Duration;
@@ -22,7 +23,7 @@ class QuotaTest {
     private static final long MIB = 1 << 20;
     private static final String LONG = "x".repeat(50_000);
 
-    private final HeapBudget small = new HeapBudget(4 * MIB);
+    private final HeapBudget small = new HeapBudget(Environment.SYSTEM, 4 * MIB);
     private final List<InMemoryCluster<StateMachine>> clusters = new ArrayList<>();
 
     /** Starts a group with one node for each budget, and returns the state on the first one. */
@@ -102,7 +103,7 @@ class QuotaTest {
     /** The small process does not lead, and its application does not use these states. */
     @Test
     void shouldDivideTheBudgetOfEveryProcessWithACopyBetweenItsStates() {
-        HeapBudget large = new HeapBudget(100 * MIB);
+        HeapBudget large = new HeapBudget(Environment.SYSTEM, 100 * MIB);
         SharedState first = start(large, small);
         SharedState second = start(large, small);
         for (int i = 0; i < 60; i++) {

@@ -1,6 +1,7 @@
 package dev.handover.replication.internal;
 
 import dev.handover.NodeId;
+import dev.handover.internal.Environment;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,9 @@ public interface HostedStateMachine {
         /** Returns the nodes of this site that have announced a replica of the group. */
         List<NodeId> nodes();
     }
+
+    /** Called before the group is joined, and therefore before all other methods, with the node's environment. */
+    void runIn(Environment environment);
 
     /** Called once when the group was joined. Commands may have been applied before. */
     void attach(Host host);
