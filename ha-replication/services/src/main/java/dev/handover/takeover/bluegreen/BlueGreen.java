@@ -4,15 +4,17 @@ import dev.handover.OutcomeUnknownException;
 import dev.handover.Registration;
 import dev.handover.ReplicaClosedException;
 import dev.handover.event.HaEvent.SwitchStep;
+import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
-import java.time.Clock;
+import dev.handover.replication.internal.NodeEnvironments;
+import dev.handover.takeover.internal.TaskLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +63,7 @@ public final class BlueGreen implements AutoCloseable {
     private final Participant participant;
     private final Alignment alignment;
     private final Map<UUID, CompletableFuture<SwitchResult>> awaited = new HashMap<>();
-    private final Set<CompletableFuture<?>> pending = new HashSet<>();
+    private final Set<CompletableFuture<?>> pending = new LinkedHashSet<>();
     private final List<Consumer<SwitchStatus>> listeners = new CopyOnWriteArrayList<>();
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile SwitchStatus status;
@@ -74,7 +75,11 @@ public final class BlueGreen implements AutoCloseable {
     private BlueGreen(Instance instance, SwitchAnalysis analysis, @Nullable String initiallyLive) {
         this.instance = instance;
         hooks = new HookThread(
-                instance.node().id().toString(), instance.label(), instance.nanoTime(), instance.loop()::execute);
+                instance.environment(),
+                instance.node().id().toString(),
+                instance.label(),
+                instance::now,
+                instance.loop()::execute);
         board = new ReportBoard(instance, this::tick);
         conductor = new Conductor(instance, analysis, board, initiallyLive, this::tick);
         participant = new Participant(instance, hooks);
@@ -210,7 +215,7 @@ public final class BlueGreen implements AutoCloseable {
      */
     public CompletableFuture<SwitchResult> switchTo(SwitchPlan plan) {
         Objects.requireNonNull(plan, "plan");
-        CompletableFuture<SwitchResult> result = new CompletableFuture<>();
+        CompletableFuture<SwitchResult> result = instance.environment().newFuture();
         Conductor.Caller caller = Conductor.Caller.known(instance.node().events());
         onLoop(result, () -> conductor
                 .begin((record, evidence) -> open(plan, record, evidence), caller)
@@ -253,7 +258,7 @@ public final class BlueGreen implements AutoCloseable {
      */
     public CompletableFuture<List<String>> check(String colour) {
         Colours.check(colour);
-        CompletableFuture<List<String>> result = new CompletableFuture<>();
+        CompletableFuture<List<String>> result = instance.environment().newFuture();
         onLoop(
                 result,
                 () -> result.complete(Checks.ready(colour, SwitchPlan.to(colour).maxLag(), conductor.evidence())));
@@ -286,7 +291,7 @@ public final class BlueGreen implements AutoCloseable {
     }
 
     private CompletableFuture<SwitchStatus> changed(Supplier<CompletableFuture<SwitchRecord>> change) {
-        CompletableFuture<SwitchStatus> result = new CompletableFuture<>();
+        CompletableFuture<SwitchStatus> result = instance.environment().newFuture();
         onLoop(result, () -> change.get().whenComplete((record, failure) -> {
             if (failure != null) {
                 result.completeExceptionally(failure);
@@ -336,7 +341,8 @@ public final class BlueGreen implements AutoCloseable {
             List.copyOf(pending).forEach(result -> result.completeExceptionally(closedException()));
             awaited.clear();
         });
-        instance.loop().close(CLOSE);
+        instance.loop().shutdown();
+        instance.loop().awaitEnd(CLOSE);
         hooks.close();
     }
 
@@ -353,8 +359,6 @@ public final class BlueGreen implements AutoCloseable {
         private @Nullable String initiallyLive;
         private Duration tick = Duration.ofMillis(50);
         private Duration standbyDelay = Duration.ofSeconds(1);
-        private LongSupplier nanoTime = System::nanoTime;
-        private Clock wall = Clock.systemUTC();
 
         private Builder(HaNode node, String service) {
             this.node = Objects.requireNonNull(node, "node");
@@ -430,13 +434,6 @@ public final class BlueGreen implements AutoCloseable {
             return this;
         }
 
-        /** For tests: the clocks. */
-        Builder clocks(LongSupplier monotonic, Clock wallClock) {
-            nanoTime = monotonic;
-            wall = wallClock;
-            return this;
-        }
-
         /**
          * Checks the settings and begins to take part.
          *
@@ -459,20 +456,20 @@ public final class BlueGreen implements AutoCloseable {
                 throw new IllegalArgumentException("service " + service + " was given a group twice: "
                         + sorted.stream().map(ReplicatedLog::group).toList());
             }
+            Environment environment = NodeEnvironments.of(node);
+            traffic.runIn(environment);
             Instance instance = new Instance(
                     node,
                     service,
                     sorted,
                     own,
                     version,
-                    UUID.randomUUID(),
+                    environment.randomUuid(),
                     hooks,
                     traffic,
                     node.records(),
-                    new Loop("handover-" + node.id() + "-blue-green"),
-                    nanoTime,
-                    wall,
-                    UUID::randomUUID,
+                    new TaskLoop(environment, "handover-" + node.id() + "-blue-green"),
+                    environment,
                     standbyDelay);
             BlueGreen started = new BlueGreen(instance, analysis, initiallyLive);
             started.start(tick);

@@ -183,7 +183,7 @@ final class Conductor {
                         .events()
                         .publish(
                                 new HaEvent.ColourSwitch(
-                                        instance.wall().instant(),
+                                        instance.environment().now(),
                                         instance.node().id(),
                                         instance.groups().get(0),
                                         instance.service(),
@@ -230,12 +230,12 @@ final class Conductor {
         board.watch(nodes);
         return new Evidence(
                 instance.node().id(),
-                instance.wall().instant(),
+                instance.environment().now(),
                 instance.now() - stepSinceNanos,
                 groups,
                 board.reports(),
                 complete && board.isComplete(),
-                instance.ids(),
+                instance.environment()::randomUuid,
                 instance.node().continuity().automaticActionsStopped().orElse(""));
     }
 
@@ -279,7 +279,7 @@ final class Conductor {
                             instance.groups(),
                             live,
                             instance.node().id(),
-                            instance.ids().get()));
+                            instance.environment().randomUuid()));
         }
     }
 

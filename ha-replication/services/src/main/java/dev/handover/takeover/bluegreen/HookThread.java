@@ -1,11 +1,11 @@
 package dev.handover.takeover.bluegreen;
 
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.takeover.bluegreen.Report.Task;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -22,6 +22,8 @@ final class HookThread {
     /** Time for an interrupted hook to return, so that the next one can begin. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
+    private static final Duration IDLE = Duration.ofMinutes(1);
+
     private final String label;
     private final LongSupplier nanoTime;
     private final Consumer<Runnable> loop;
@@ -36,15 +38,11 @@ final class HookThread {
      *
      * @param nodeId part of the thread's name
      */
-    HookThread(String nodeId, String label, LongSupplier nanoTime, Consumer<Runnable> loop) {
+    HookThread(Environment environment, String nodeId, String label, LongSupplier nanoTime, Consumer<Runnable> loop) {
         this.label = label;
         this.nanoTime = nanoTime;
         this.loop = loop;
-        executor = Executors.newSingleThreadExecutor(task -> {
-            Thread thread = new Thread(task, "handover-" + nodeId + "-blue-green-hooks");
-            thread.setDaemon(true);
-            return thread;
-        });
+        executor = environment.newPool("handover-" + nodeId + "-blue-green-hooks", 1, IDLE);
     }
 
     private final class Run {

@@ -2,16 +2,15 @@ package dev.handover.takeover.bluegreen;
 
 import dev.handover.GroupId;
 import dev.handover.coordination.RecordStore;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
-import java.time.Clock;
+import dev.handover.takeover.internal.TaskLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
@@ -20,8 +19,7 @@ import org.slf4j.Logger;
  * @param logs this node's replicas of the service's groups, sorted by group
  * @param process random id that differs with every start
  * @param loop the thread of everything except hooks
- * @param nanoTime monotonic clock, for all durations
- * @param wall wall clock, for information only
+ * @param environment that of the node. Its wall clock is for information only
  */
 record Instance(
         HaNode node,
@@ -33,10 +31,8 @@ record Instance(
         BlueGreenHooks hooks,
         TrafficMonitor traffic,
         RecordStore records,
-        Loop loop,
-        LongSupplier nanoTime,
-        Clock wall,
-        Supplier<UUID> ids,
+        TaskLoop loop,
+        Environment environment,
         Duration standbyDelay) {
     private static final Logger LOG = Loggers.of(Instance.class);
 
@@ -66,6 +62,6 @@ record Instance(
     }
 
     long now() {
-        return nanoTime.getAsLong();
+        return environment.nanoTime();
     }
 }

@@ -1,5 +1,6 @@
 package dev.handover.takeover.bluegreen;
 
+import dev.handover.internal.Environment;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
@@ -14,14 +15,18 @@ public final class TrafficMonitor {
     private static final long SLICE_NANOS = 250_000_000L;
     private static final int KEPT = 4 * 120;
 
-    private final LongSupplier nanoTime;
-    private final long origin;
+    /** The source of {@link #nanoTime}; null if the application has chosen the clock. */
+    private volatile @Nullable Environment environment;
+
+    private volatile LongSupplier nanoTime;
+    private volatile long origin;
     private final AtomicReferenceArray<@Nullable Slice> slices = new AtomicReferenceArray<>(KEPT);
     private volatile Begun begun;
 
-    /** Creates a monitor with the system's monotonic clock. */
+    /** Creates a monitor with the monotonic clock of the node that it is used with. */
     public TrafficMonitor() {
-        this(System::nanoTime);
+        this(Environment.SYSTEM::nanoTime);
+        environment = Environment.SYSTEM;
     }
 
     /** Creates a monitor with another monotonic clock, in nanoseconds. */
@@ -29,6 +34,19 @@ public final class TrafficMonitor {
         this.nanoTime = nanoTime;
         origin = nanoTime.getAsLong();
         begun = new Begun(origin, 0);
+    }
+
+    /** Starts again with the clock of a node, unless it has that one already or the application has chosen one. */
+    void runIn(Environment next) {
+        if (environment != null && environment != next) {
+            environment = next;
+            nanoTime = next::nanoTime;
+            origin = next.nanoTime();
+            mark(0);
+            for (int place = 0; place < KEPT; place++) {
+                slices.set(place, null);
+            }
+        }
     }
 
     private static class Counts {

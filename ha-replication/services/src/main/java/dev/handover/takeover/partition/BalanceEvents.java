@@ -4,7 +4,7 @@ import dev.handover.GroupId;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.BalanceStep;
 import dev.handover.replication.HaNode;
-import java.time.Instant;
+import dev.handover.replication.internal.NodeEnvironments;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes {@link HaEvent.PartitionBalance} events about the partitions. Used on the balancer's thread. */
@@ -23,7 +23,9 @@ final class BalanceEvents {
 
     /** Publishes an event about one partition. */
     void tell(GroupId group, BalanceStep step, String detail) {
-        node.events().publish(new HaEvent.PartitionBalance(Instant.now(), node.id(), group, name, step, detail));
+        node.events()
+                .publish(new HaEvent.PartitionBalance(
+                        NodeEnvironments.of(node).now(), node.id(), group, name, step, detail));
     }
 
     /**

@@ -4,8 +4,10 @@ import dev.handover.HandoverException;
 import dev.handover.NodeId;
 import dev.handover.ReplicaClosedException;
 import dev.handover.TransferRefusedException;
+import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.internal.NodeEnvironments;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -19,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 final class Draining {
     private record Waiter(CompletableFuture<Void> future, Duration timeout, long deadlineNanos) {}
 
+    private final Environment environment;
     private final HaNode node;
     private final String name;
     private final List<ReplicatedLog> logs;
@@ -26,16 +29,18 @@ final class Draining {
     private boolean closed;
 
     Draining(HaNode node, String name, List<ReplicatedLog> logs) {
+        environment = NodeEnvironments.of(node);
         this.node = node;
         this.name = name;
         this.logs = List.copyOf(logs);
     }
 
     CompletableFuture<Void> begin(Duration timeout) {
-        Waiter waiter = new Waiter(new CompletableFuture<>(), timeout, System.nanoTime() + timeout.toNanos());
+        Waiter waiter = new Waiter(environment.newFuture(), timeout, environment.nanoTime() + timeout.toNanos());
         synchronized (this) {
             if (closed) {
-                return CompletableFuture.failedFuture(closed());
+                waiter.future.completeExceptionally(closed()); // it has no stages yet
+                return waiter.future;
             }
             waiters.add(waiter);
         }
@@ -75,7 +80,7 @@ final class Draining {
     }
 
     private void answer(boolean done, BalanceStatus status) {
-        long now = System.nanoTime();
+        long now = environment.nanoTime();
         List<Waiter> ended = new ArrayList<>();
         synchronized (this) {
             for (Iterator<Waiter> i = waiters.iterator(); i.hasNext(); ) {

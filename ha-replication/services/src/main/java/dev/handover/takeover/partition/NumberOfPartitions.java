@@ -3,6 +3,7 @@ package dev.handover.takeover.partition;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
+import dev.handover.internal.Environment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Makes sure that all instances divide the keys in the same way. Otherwise a key could be in two groups at once. The
@@ -27,18 +27,20 @@ final class NumberOfPartitions {
 
     private NumberOfPartitions() {}
 
-    static void agree(RecordStore records, String name, int count) {
+    static void agree(Environment environment, RecordStore records, String name, int count) {
         String record = "partitions:" + name;
         String wanted = "crc32c " + count;
-        Optional<VersionedRecord> stored = first(name, records, record);
+        Optional<VersionedRecord> stored = first(environment, name, records, record);
         if (stored.isEmpty()) {
             RecordOutcome outcome = answer(
+                    environment,
                     name,
                     records.compareAndSet(record, RecordStore.NOT_EXISTING, wanted.getBytes(StandardCharsets.UTF_8)));
             if (outcome instanceof RecordOutcome.Applied) {
                 return;
             }
-            stored = answer(name, records.read(record)); // another instance was first, or the answer was lost
+            stored = answer(
+                    environment, name, records.read(record)); // another instance was first, or the answer was lost
         }
         String found = stored.map(value -> new String(value.content(), StandardCharsets.UTF_8))
                 .orElse("nothing");
@@ -49,23 +51,24 @@ final class NumberOfPartitions {
         }
     }
 
-    private static Optional<VersionedRecord> first(String name, RecordStore records, String record) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(FIRST_SECONDS);
+    private static Optional<VersionedRecord> first(
+            Environment environment, String name, RecordStore records, String record) {
+        long end = environment.nanoTime() + TimeUnit.SECONDS.toNanos(FIRST_SECONDS);
         while (true) {
             try {
-                return answer(name, records.read(record));
+                return answer(environment, name, records.read(record));
             } catch (UncheckedIOException e) {
-                if (Thread.currentThread().isInterrupted() || System.nanoTime() - end >= 0) {
+                if (Thread.currentThread().isInterrupted() || environment.nanoTime() - end >= 0) {
                     throw e;
                 }
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
+                environment.park(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
             }
         }
     }
 
-    private static <T> T answer(String name, CompletableFuture<T> asked) {
+    private static <T> T answer(Environment environment, String name, CompletableFuture<T> asked) {
         try {
-            return asked.get(SECONDS, TimeUnit.SECONDS);
+            return environment.get(asked, SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new UncheckedIOException(new IOException(
                     "partitions " + name

@@ -14,6 +14,8 @@ import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
+import dev.handover.replication.internal.NodeEnvironments;
+import dev.handover.takeover.internal.TaskLoop;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -23,8 +25,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -64,12 +64,12 @@ public final class Partitions implements AutoCloseable {
     public static final int MAX_PARTITIONS = 4096;
 
     private static final Logger LOG = Loggers.of(Partitions.class);
-    private static final long CLOSE_SECONDS = 2;
+    private static final Duration CLOSE = Duration.ofSeconds(2);
 
     private final HaNode node;
     private final String name;
     private final List<ReplicatedLog> logs;
-    private final ScheduledThreadPoolExecutor thread;
+    private final TaskLoop thread;
     private final Balancer balancer;
     private final List<Consumer<? super List<PartitionStatus>>> listeners = new CopyOnWriteArrayList<>();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -77,20 +77,13 @@ public final class Partitions implements AutoCloseable {
     private volatile List<PartitionStatus> lastTable = List.of();
     private final Draining draining;
     private @Nullable String lastFailure;
-    private volatile @Nullable Thread running;
 
     private Partitions(HaNode node, String name, List<ReplicatedLog> logs, Balancer.Settings settings) {
         this.node = node;
         this.name = name;
         draining = new Draining(node, name, logs);
         this.logs = List.copyOf(logs);
-        thread = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread created = new Thread(task, "handover-" + node.id() + "-partitions-" + name);
-            created.setDaemon(true);
-            running = created;
-            return created;
-        });
-        thread.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
+        thread = new TaskLoop(NodeEnvironments.of(node), "handover-" + node.id() + "-partitions-" + name);
         balancer = new Balancer(
                 node,
                 this.logs,
@@ -113,12 +106,11 @@ public final class Partitions implements AutoCloseable {
 
     /** Runs the end of a move on the balancer's thread, followed by a look at the new state. */
     private void onThread(Runnable task) {
-        try {
-            thread.execute(() -> {
-                task.run();
-                tick();
-            });
-        } catch (RejectedExecutionException e) {
+        boolean taken = thread.execute(() -> {
+            task.run();
+            tick();
+        });
+        if (!taken) {
             LOG.debug("{} partitions are closed; the end of a move is not followed", node.id());
         }
     }
@@ -272,8 +264,17 @@ public final class Partitions implements AutoCloseable {
 
     /** Completes when this instance is in sync in every partition; see {@link ReplicatedLog#awaitInSync}. */
     public CompletableFuture<Void> awaitInSync(Duration timeout) {
-        return CompletableFuture.allOf(
-                logs.stream().map(log -> log.awaitInSync(timeout)).toArray(CompletableFuture<?>[]::new));
+        CompletableFuture<Void> result = NodeEnvironments.of(node).newFuture();
+        CompletableFuture.allOf(
+                        logs.stream().map(log -> log.awaitInSync(timeout)).toArray(CompletableFuture<?>[]::new))
+                .whenComplete((done, failure) -> {
+                    if (failure == null) {
+                        result.complete(null);
+                    } else {
+                        result.completeExceptionally(failure);
+                    }
+                });
+        return result;
     }
 
     /**
@@ -289,19 +290,7 @@ public final class Partitions implements AutoCloseable {
         listeners.clear();
         thread.shutdownNow();
         draining.close();
-        Thread last = running;
-        if (last == null || last == Thread.currentThread()) {
-            return;
-        }
-        try {
-            // An executor is terminated slightly earlier than its thread.
-            last.join(TimeUnit.SECONDS.toMillis(CLOSE_SECONDS));
-            if (last.isAlive()) {
-                LOG.warn("{} partitions: the thread has not ended within {} s", node.id(), CLOSE_SECONDS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        thread.awaitEnd(CLOSE);
     }
 
     /**
@@ -320,12 +309,13 @@ public final class Partitions implements AutoCloseable {
         private int atMost = 4;
         private Duration delay = Duration.ofSeconds(30);
         private Duration interval = Duration.ofMillis(100);
-        private LongSupplier nanoTime = System::nanoTime;
+        private LongSupplier nanoTime;
 
         private Builder(HaNode node, String name, int count) {
             this.node = Objects.requireNonNull(node, "node");
             this.name = Objects.requireNonNull(name, "name");
             this.count = count;
+            nanoTime = NodeEnvironments.of(node)::nanoTime;
         }
 
         /**
@@ -407,7 +397,7 @@ public final class Partitions implements AutoCloseable {
                 within("weight of partition " + i, weights.applyAsInt(i), 1, Placement.MAX_WEIGHT);
             }
             GroupId.of(name + "-" + (count - 1));
-            NumberOfPartitions.agree(node.records(), name, count);
+            NumberOfPartitions.agree(NodeEnvironments.of(node), node.records(), name, count);
             List<ReplicatedLog> logs = new ArrayList<>();
             try {
                 for (int i = 0; i < count; i++) {
@@ -419,7 +409,7 @@ public final class Partitions implements AutoCloseable {
             }
             Partitions started = new Partitions(
                     node, name, logs, new Balancer.Settings(atMost, delay.toNanos(), weights, zones, nanoTime));
-            started.thread.scheduleWithFixedDelay(started::tick, 0, interval.toNanos(), TimeUnit.NANOSECONDS);
+            started.thread.every(interval, started::tick);
             return started;
         }
 

@@ -2,6 +2,7 @@ package dev.handover.takeover.bluegreen;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.internal.Environment;
 import dev.handover.takeover.bluegreen.Report.Task;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ class HookThreadTest {
     private final CountDownLatch released = new CountDownLatch(1);
     private final List<Task> told = new ArrayList<>();
     private long nanos;
-    private final HookThread hooks = new HookThread("b1", "[g b1]", () -> nanos, loop::add);
+    private final HookThread hooks = new HookThread(Environment.SYSTEM, "b1", "[g b1]", () -> nanos, loop::add);
 
     @AfterEach
     void end() {
