@@ -4,6 +4,8 @@ import dev.handover.io.internal.FileSystemRules;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
@@ -36,7 +38,9 @@ public final class ProcessLock implements AutoCloseable {
      */
     public static @Nullable ProcessLock tryAcquire(Path directory, String name) throws IOException {
         Path file = directory.toRealPath().resolve(name);
-        if (!HELD_HERE.add(file)) {
+        if (!file.getFileSystem().equals(FileSystems.getDefault())) {
+            return lockSimulated(file);
+        } else if (!HELD_HERE.add(file)) {
             return null;
         }
         ProcessLock acquired = null;
@@ -47,6 +51,15 @@ public final class ProcessLock implements AutoCloseable {
             if (acquired == null) {
                 HELD_HERE.remove(file);
             }
+        }
+    }
+
+    /** A simulated process may end without closing its locks, so they must not be registered here. */
+    private static @Nullable ProcessLock lockSimulated(Path file) throws IOException {
+        try {
+            return lock(file);
+        } catch (OverlappingFileLockException e) {
+            return null; // the owner is in the same process
         }
     }
 

@@ -5,7 +5,9 @@ import java.io.InterruptedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystem;
 import java.nio.file.FileSystemException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -68,13 +70,18 @@ public enum FileSystemRules {
      * @throws IOException if the directory does not exist, or the sync fails
      */
     public void syncDirectory(Path directory) throws IOException {
-        if (this == POSIX) {
+        if (this == POSIX || simulatesPosix(directory.getFileSystem())) {
             try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
                 channel.force(true);
             }
         } else if (!Files.readAttributes(directory, BasicFileAttributes.class).isDirectory()) {
             throw new NotDirectoryException(directory.toString());
         }
+    }
+
+    private static boolean simulatesPosix(FileSystem files) {
+        return !files.equals(FileSystems.getDefault())
+                && files.supportedFileAttributeViews().contains("unix");
     }
 
     /**

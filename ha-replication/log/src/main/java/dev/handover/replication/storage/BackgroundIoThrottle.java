@@ -1,7 +1,7 @@
 package dev.handover.replication.storage;
 
+import dev.handover.internal.Environment;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Keeps large background work from taking disk, network and processors away from commits. The worker rests twice as
@@ -12,17 +12,22 @@ final class BackgroundIoThrottle {
     private static final int REST_PER_WORK = 2;
     private static final long LONGEST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    private final Environment environment;
     private long workedNanos;
     private long sinceNanos;
 
+    BackgroundIoThrottle(Environment environment) {
+        this.environment = environment;
+    }
+
     /** Starts the clock for a piece of work. */
     void begin() {
-        sinceNanos = System.nanoTime();
+        sinceNanos = environment.nanoTime();
     }
 
     /** Stops the clock. */
     void end() {
-        workedNanos += System.nanoTime() - sinceNanos;
+        workedNanos += environment.nanoTime() - sinceNanos;
     }
 
     /** Rests for all the work since the last rest, and starts the clock again. Call this in the middle of work. */
@@ -31,7 +36,7 @@ final class BackgroundIoThrottle {
         long rest = restFor(workedNanos);
         workedNanos = 0;
         if (rest > 0) {
-            LockSupport.parkNanos(rest);
+            environment.park(rest);
         }
         begin();
     }

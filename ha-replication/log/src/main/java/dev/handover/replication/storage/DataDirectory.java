@@ -1,5 +1,6 @@
 package dev.handover.replication.storage;
 
+import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.io.internal.FileSystemRules;
 import java.io.IOException;
@@ -71,7 +72,8 @@ final class DataDirectory {
      * even if the disk is full, and report it if they need more.
      */
     private void probe(Path real, boolean mustHaveRoom) throws IOException {
-        Path file = real.resolve("_start-" + UUID.randomUUID() + ".tmp"); // no group can have this name
+        UUID id = Environment.of(real).randomUuid();
+        Path file = real.resolve("_start-" + id + ".tmp"); // no group can have this name
         try (FileChannel channel = FileChannel.open(
                 file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
             try (FileLock lock = FileSystemRules.current().tryLock(channel, false)) {

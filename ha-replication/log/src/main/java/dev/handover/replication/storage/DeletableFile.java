@@ -1,13 +1,15 @@
 package dev.handover.replication.storage;
 
+import dev.handover.internal.Environment;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.AsynchronousFileChannel;
+import java.nio.channels.CompletionHandler;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
  * Reads a file on Windows so that it can be deleted meanwhile, as a snapshot is while it is sent. Windows refuses to
@@ -17,6 +19,18 @@ import java.util.concurrent.Future;
 final class DeletableFile implements Disk.ReadableFile {
     /** Limits the direct buffer that the JDK allocates for a read, and keeps for the thread. */
     static final int MAX_READ_BYTES = 256 << 10;
+
+    private static final CompletionHandler<Integer, CompletableFuture<Integer>> COMPLETES = new CompletionHandler<>() {
+        @Override
+        public void completed(Integer count, CompletableFuture<Integer> read) {
+            read.complete(count);
+        }
+
+        @Override
+        public void failed(Throwable failure, CompletableFuture<Integer> read) {
+            read.completeExceptionally(failure);
+        }
+    };
 
     private final Path path;
     private final AsynchronousFileChannel channel;
@@ -36,7 +50,7 @@ final class DeletableFile implements Disk.ReadableFile {
         try {
             for (int done = 0; done < length; ) {
                 ByteBuffer part = ByteBuffer.wrap(into, at + done, Math.min(length - done, MAX_READ_BYTES));
-                int count = awaitUninterruptibly(channel.read(part, position + done));
+                int count = readUninterruptibly(part, position + done);
                 if (count < 0) {
                     throw new EOFException();
                 }
@@ -47,22 +61,13 @@ final class DeletableFile implements Disk.ReadableFile {
         }
     }
 
-    private static int awaitUninterruptibly(Future<Integer> read) throws IOException {
-        boolean interrupted = false;
+    private int readUninterruptibly(ByteBuffer part, long position) throws IOException {
+        CompletableFuture<Integer> read = new CompletableFuture<>();
+        channel.read(part, position, read, COMPLETES);
         try {
-            while (true) {
-                try {
-                    return read.get();
-                } catch (InterruptedException e) {
-                    interrupted = true;
-                } catch (ExecutionException e) {
-                    throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
-                }
-            }
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
+            return Environment.of(path).join(read);
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
         }
     }
 

@@ -28,7 +28,9 @@ public final class DirectAccess {
 
     /** Opens a file for writing. Returns null if the file system or the Java runtime does not support this. */
     public static @Nullable FileChannel open(Path path, OpenOption... options) throws IOException {
-        if (FileSystemRules.current() == FileSystemRules.WINDOWS) {
+        if (!Disk.isOfSystem(path)) {
+            return null;
+        } else if (FileSystemRules.current() == FileSystemRules.WINDOWS) {
             return null; // for direct access, the JDK opens a second handle of the file and never closes it
         }
         try {

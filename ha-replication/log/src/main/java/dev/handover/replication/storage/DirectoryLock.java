@@ -1,5 +1,6 @@
 package dev.handover.replication.storage;
 
+import dev.handover.internal.Environment;
 import dev.handover.io.internal.FileSystemRules;
 import java.io.Closeable;
 import java.io.IOException;
@@ -20,23 +21,34 @@ import java.util.concurrent.ConcurrentHashMap;
 final class DirectoryLock implements Closeable {
     static final String FILE = "lock";
 
-    // The system's lock belongs to the process, and closing any descriptor of the file releases it. Therefore no other
-    // code of this process may even open the file.
-    private static final Set<Path> HELD_HERE = ConcurrentHashMap.newKeySet();
+    /**
+     * The directories that one process has locked. The system's lock belongs to the process, and closing any descriptor
+     * of the file releases it. Therefore no other code of this process may even open the file.
+     */
+    private static final class Held {
+        final Set<Path> directories = ConcurrentHashMap.newKeySet();
+    }
 
     private final Path directory;
     private final FileChannel channel;
+    private final Set<Path> held;
 
     private DirectoryLock(Path directory, FileChannel channel) {
         this.directory = directory;
         this.channel = channel;
+        held = heldHere(directory);
+    }
+
+    private static Set<Path> heldHere(Path directory) {
+        return Environment.of(directory).shared(Held.class, environment -> new Held()).directories;
     }
 
     /** Takes the lock of a directory, given by its real path. */
     static DirectoryLock acquire(Path directory) throws IOException {
+        Set<Path> held = heldHere(directory);
         boolean free;
-        synchronized (HELD_HERE) {
-            free = HELD_HERE.add(directory);
+        synchronized (held) {
+            free = held.add(directory);
         }
         if (!free) {
             throw new IOException(
@@ -49,21 +61,22 @@ final class DirectoryLock implements Closeable {
             return lock;
         } finally {
             if (!locked) {
-                HELD_HERE.remove(directory);
+                held.remove(directory);
             }
         }
     }
 
     /** Returns whether this process has the lock of a directory, given by its real path. */
     static boolean isHeldHere(Path directory) {
-        return HELD_HERE.contains(directory);
+        return heldHere(directory).contains(directory);
     }
 
     /** Refuses a directory that another process has open. Changes nothing; leaves no lock behind. */
     static void checkFreeOfOthers(Path directory) throws IOException {
+        Set<Path> held = heldHere(directory);
         // Without this, another thread could take the lock meanwhile, and lose it when the descriptor is closed here.
-        synchronized (HELD_HERE) {
-            if (!HELD_HERE.contains(directory)) {
+        synchronized (held) {
+            if (!held.contains(directory)) {
                 checkFree(directory, "; stop it, or give this one a data directory of its own");
             }
         }
@@ -71,8 +84,9 @@ final class DirectoryLock implements Closeable {
 
     /** Refuses a directory that this or another process has open. Changes nothing; leaves no lock behind. */
     static void checkFree(Path directory) throws IOException {
-        synchronized (HELD_HERE) {
-            if (HELD_HERE.contains(directory)) {
+        Set<Path> held = heldHere(directory);
+        synchronized (held) {
+            if (held.contains(directory)) {
                 throw new IOException(
                         "data directory " + directory + " is open in this process already; close that replica first");
             }
@@ -111,7 +125,7 @@ final class DirectoryLock implements Closeable {
                         + "; stop it, or give this one a data directory of its own");
             }
             channel.truncate(0);
-            String pid = ProcessHandle.current().pid() + "\n";
+            String pid = (Disk.isOfSystem(directory) ? ProcessHandle.current().pid() : 0) + "\n";
             channel.write(ByteBuffer.wrap(pid.getBytes(StandardCharsets.US_ASCII)), 0);
             locked = true;
             return new DirectoryLock(directory, channel);
@@ -126,7 +140,7 @@ final class DirectoryLock implements Closeable {
     public void close() throws IOException {
         if (channel.isOpen()) {
             channel.close();
-            HELD_HERE.remove(directory);
+            held.remove(directory);
         }
     }
 }

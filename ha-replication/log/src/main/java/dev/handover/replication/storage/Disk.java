@@ -10,6 +10,7 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -78,6 +79,11 @@ interface Disk {
         void read(long position, byte[] into, int at, int length) throws IOException;
     }
 
+    /** Returns whether the path is in the file system of the operating system, and not in a simulated one. */
+    static boolean isOfSystem(Path path) {
+        return path.getFileSystem().equals(FileSystems.getDefault());
+    }
+
     /** Writes all of {@code source}. */
     static void writeFully(WritableFile file, ByteBuffer source, long position) throws IOException {
         long at = position;
@@ -104,7 +110,7 @@ interface Disk {
                 cause);
     }
 
-    /** The files of the operating system. */
+    /** The files of the file system to which each path belongs. */
     final class Real implements Disk {
         @Override
         public WritableFile open(Path path) throws IOException {
@@ -173,7 +179,9 @@ interface Disk {
 
         @Override
         public ReadableFile openToRead(Path path) throws IOException {
-            if (FileSystemRules.current() == FileSystemRules.WINDOWS) {
+            if (!isOfSystem(path)) {
+                return new ChannelFile(path);
+            } else if (FileSystemRules.current() == FileSystemRules.WINDOWS) {
                 return new DeletableFile(path);
             }
             // deliberately not a channel: an interrupt of one thread that reads would close it for all threads
@@ -218,7 +226,7 @@ interface Disk {
         @Override
         public void forceDirectory(Path directory) throws IOException {
             try {
-                if (FileSystemRules.current() == FileSystemRules.WINDOWS) {
+                if (FileSystemRules.current() == FileSystemRules.WINDOWS && isOfSystem(directory)) {
                     FileSystemRules.WINDOWS.syncDirectory(directory);
                     return;
                 }
@@ -234,6 +242,9 @@ interface Disk {
 
         @Override
         public long usableBytes(Path directory) throws IOException {
+            if (!isOfSystem(directory)) {
+                return Files.getFileStore(directory).getUsableSpace();
+            }
             // without Files.getFileStore, which opens a file to find the mount point
             long usable = directory.toFile().getUsableSpace();
             if (usable == 0) {

@@ -55,7 +55,7 @@ public final class Journal implements Closeable {
     private final long size;
     private final UUID id;
     private final Disk.WritableFile file;
-    private final ByteBuffer frame = Block.memory(LONGEST_FRAME);
+    private final ByteBuffer frame;
     private final List<Part> parts = new ArrayList<>();
     private final CRC32C crc = new CRC32C();
     private long lap;
@@ -72,6 +72,7 @@ public final class Journal implements Closeable {
         this.path = path;
         this.size = size;
         this.id = id;
+        frame = Disk.isOfSystem(path) ? Block.memory(LONGEST_FRAME) : ByteBuffer.allocate(LONGEST_FRAME);
         this.file = disk.openForBlocks(path);
         frame.position(FRAME_HEADER);
     }

@@ -1,5 +1,6 @@
 package dev.handover.replication.storage;
 
+import dev.handover.internal.Environment;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -77,7 +78,7 @@ public final class Journals implements Closeable {
             throw new IOException(directory + " has " + usable + " bytes free: a journal of " + size
                     + " and the reserve of " + options.reserveBytes() + " do not fit");
         }
-        UUID id = UUID.randomUUID();
+        UUID id = Environment.of(directory).randomUuid();
         Path path = file(directory, id);
         boolean made = false;
         try {

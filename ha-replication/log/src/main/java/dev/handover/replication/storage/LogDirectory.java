@@ -2,6 +2,7 @@ package dev.handover.replication.storage;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.internal.Environment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -80,7 +80,7 @@ final class LogDirectory {
         } else {
             Files.createDirectory(fresh);
         }
-        LogIdentity identity = new LogIdentity(UUID.randomUUID(), group, node);
+        LogIdentity identity = new LogIdentity(Environment.of(directory).randomUuid(), group, node);
         identity.write(disk, fresh);
         StateFile.create(disk, fresh);
         try (SegmentAllocator allocator = new SegmentAllocator(disk, fresh, identity.logId(), options)) {

@@ -44,11 +44,10 @@ final class LogReader {
 
     private List<LogEntry> walk(long fromIndex, long toIndex, int maxBytes) throws IOException {
         List<LogEntry> entries = new ArrayList<>();
-        byte[] memory = new byte[WINDOW];
         RecordHeader header = new RecordHeader(salt);
         SparseIndex.Place place = index.find(fromIndex);
         Segment segment = files.at(place.offset());
-        SegmentWindow window = new SegmentWindow(files, segment, memory);
+        SegmentWindow window = window(segment, new byte[0]);
         long position = place.offset() - segment.start();
         long bytes = 0;
         for (long i = place.index(); i <= toIndex; i++) {
@@ -57,7 +56,7 @@ final class LogReader {
                 Segment next = files.at(place.offset());
                 if (next.start() != segment.start()) {
                     segment = next;
-                    window = new SegmentWindow(files, segment, memory);
+                    window = window(segment, window.bytes());
                 }
                 position = place.offset() - segment.start();
             }
@@ -72,6 +71,10 @@ final class LogReader {
             position += header.recordSize();
         }
         return entries;
+    }
+
+    private SegmentWindow window(Segment segment, byte[] present) {
+        return new SegmentWindow(files, segment, SegmentWindow.memoryFor(segment, WINDOW, present));
     }
 
     private static void header(Segment segment, SegmentWindow window, RecordHeader header, long position, long index)

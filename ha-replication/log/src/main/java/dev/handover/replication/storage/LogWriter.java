@@ -35,6 +35,10 @@ final class LogWriter implements Closeable {
     private final SegmentAllocator allocator;
     private final SparseIndex index;
     private final RecordHeader header;
+    private final boolean simulated;
+    /** Takes the place of {@link #BUFFERS} in a simulation, whose logs are small and whose threads are many. */
+    private ByteBuffer ownBuffer = NO_BUFFER;
+
     private ByteBuffer buffer = NO_BUFFER;
     /** The end of the log that is not written to the segment yet. */
     private ByteBuffer heldBack = NO_BUFFER;
@@ -71,6 +75,7 @@ final class LogWriter implements Closeable {
         this.allocator = allocator;
         this.index = index;
         this.header = new RecordHeader(salt);
+        this.simulated = !Disk.isOfSystem(segment.path());
         this.segment = segment;
         this.position = position;
         this.written = position;
@@ -286,8 +291,17 @@ final class LogWriter implements Closeable {
     }
 
     private void begin() {
-        buffer = BUFFERS.get().clear().put(lastBlock, 0, begun()).put(heldBack.flip());
+        ByteBuffer memory = simulated ? ownBuffer() : BUFFERS.get();
+        buffer = memory.clear().put(lastBlock, 0, begun()).put(heldBack.flip());
         heldBack.clear(); // its memory is kept, because it soon fills again
+    }
+
+    private ByteBuffer ownBuffer() {
+        int size = (int) Math.min(BUFFER, Block.roundedUp(segment.size()));
+        if (ownBuffer.capacity() < size) {
+            ownBuffer = ByteBuffer.allocate(size);
+        }
+        return ownBuffer;
     }
 
     /** Frees the memory for entries that are held back. There are none, and there will be none soon. */

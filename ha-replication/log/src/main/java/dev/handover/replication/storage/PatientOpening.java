@@ -1,5 +1,6 @@
 package dev.handover.replication.storage;
 
+import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.io.OpenFiles;
 import dev.handover.logging.Loggers;
@@ -17,13 +18,11 @@ import org.slf4j.Logger;
 final class PatientOpening {
     private static final Logger LOG = Loggers.of(PatientOpening.class);
     private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final long PAUSE_MILLIS = 50;
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long SAY_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final AtomicLong SAY_FROM_NANOS = new AtomicLong(System.nanoTime());
 
-    static {
-        OpenFiles.prepare();
-    }
+    private final Environment environment;
+    private final AtomicLong sayFromNanos;
 
     /** Opens one file. */
     @FunctionalInterface
@@ -31,7 +30,11 @@ final class PatientOpening {
         T open() throws IOException;
     }
 
-    private PatientOpening() {}
+    private PatientOpening(Environment environment) {
+        this.environment = environment;
+        sayFromNanos = new AtomicLong(environment.nanoTime());
+        OpenFiles.prepare();
+    }
 
     /** Returns the opened file. After 30 s at the latest, throws the exception of the last attempt. */
     static <T> T open(Path path, Opening<T> opening) throws IOException {
@@ -39,18 +42,27 @@ final class PatientOpening {
     }
 
     static <T> T open(Path path, Opening<T> opening, long longestNanos) throws IOException {
-        long begun = System.nanoTime();
+        if (!Disk.isOfSystem(path)) {
+            return opening.open(); // it needs no descriptor
+        }
+        return Environment.of(path)
+                .shared(PatientOpening.class, PatientOpening::new)
+                .retry(path, opening, longestNanos);
+    }
+
+    private <T> T retry(Path path, Opening<T> opening, long longestNanos) throws IOException {
+        long begun = environment.nanoTime();
         while (true) {
             try {
                 return opening.open();
             } catch (IOException e) {
-                if (!IoErrors.isOutOfFiles(e) || System.nanoTime() - begun >= longestNanos) {
+                if (!IoErrors.isOutOfFiles(e) || environment.nanoTime() - begun >= longestNanos) {
                     throw e;
                 }
                 say(path, e);
             }
             try {
-                Thread.sleep(PAUSE_MILLIS);
+                environment.sleep(PAUSE_NANOS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IOException("interrupted while waiting for a file descriptor to open " + path, e);
@@ -58,10 +70,10 @@ final class PatientOpening {
         }
     }
 
-    private static void say(Path path, IOException failure) {
-        long now = System.nanoTime();
-        long from = SAY_FROM_NANOS.get();
-        if (now - from >= 0 && SAY_FROM_NANOS.compareAndSet(from, now + SAY_AGAIN_NANOS)) {
+    private void say(Path path, IOException failure) {
+        long now = environment.nanoTime();
+        long from = sayFromNanos.get();
+        if (now - from >= 0 && sayFromNanos.compareAndSet(from, now + SAY_AGAIN_NANOS)) {
             LOG.warn(
                     "{} cannot be opened now and is tried again for {} s: {}",
                     path,

@@ -43,7 +43,7 @@ final class Recovery {
     /** Segments before the present beginning of the log. */
     private final List<Segment> dropped = new ArrayList<>();
 
-    private final byte[] memory = new byte[WINDOW];
+    private byte[] memory = {};
     private int current;
     private long position = Segment.HEADER;
     private long lastIndex;
@@ -231,6 +231,7 @@ final class Recovery {
     }
 
     private SegmentWindow window(int number) {
+        memory = SegmentWindow.memoryFor(segments.get(number), WINDOW, memory);
         return new SegmentWindow(files, segments.get(number), memory);
     }
 
@@ -369,7 +370,7 @@ final class Recovery {
     }
 
     private static void zero(Disk.WritableFile file, long from, long to) throws IOException {
-        ByteBuffer zeros = ByteBuffer.allocateDirect(WINDOW);
+        ByteBuffer zeros = ByteBuffer.wrap(ZEROS);
         for (long at = from; at < to; at += zeros.capacity()) {
             zeros.clear().limit((int) Math.min(zeros.capacity(), to - at));
             Disk.writeFully(file, zeros, at);

@@ -1,5 +1,7 @@
 package dev.handover.replication.storage;
 
+import dev.handover.internal.Environment;
+import dev.handover.internal.ManagedThread;
 import dev.handover.io.IoErrors;
 import java.io.Closeable;
 import java.io.IOException;
@@ -10,14 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class SegmentAllocator implements Closeable {
     static final String TEMPORARY = "next.tmp";
     private static final long TIMEOUT_SECONDS = 60;
-    private static final long LOOK_EVERY_MILLIS = 200;
+    private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     /**
      * The next portion of a new segment is urgent when the filled fraction of the segment before it has reached this
      * share of the fraction that is made.
@@ -62,6 +59,9 @@ final class SegmentAllocator implements Closeable {
      */
     private static final ByteBuffer ZEROS = DIRECT_ZEROS.slice(0, 16 << 10);
 
+    private static final BooleanSupplier AT_ONCE = () -> true;
+
+    private final Environment environment;
     private final Disk disk;
     private final Path directory;
     private final UUID logId;
@@ -69,18 +69,13 @@ final class SegmentAllocator implements Closeable {
     private final SegmentPace pace;
     private volatile boolean closed;
     private volatile boolean sparse;
-    private volatile @Nullable FutureTask<Segment> spare;
-    /** The result of {@link #spare} as soon as there is one. */
-    private volatile @Nullable Segment made;
-
-    private volatile @Nullable String lacksRoom;
+    private volatile @Nullable Spare spare;
     /** Position of the writer in its segment. */
     private volatile long filled;
     /** Position that the writer must reach before the thread that makes the next segment continues. */
     private volatile long due = Long.MAX_VALUE;
 
-    private CountDownLatch wanted = new CountDownLatch(1);
-    private @Nullable Thread thread;
+    private @Nullable ManagedThread thread;
     /**
      * Segments to be used again. Until then they keep their names, so that an opening recognises them as files to
      * delete.
@@ -90,10 +85,11 @@ final class SegmentAllocator implements Closeable {
     private final SegmentDemand demand = new SegmentDemand();
 
     SegmentAllocator(Disk disk, Path directory, UUID logId, StorageOptions options) {
-        this(disk, directory, logId, options, SegmentPace.OF_THE_PROCESS);
+        this(disk, directory, logId, options, SegmentPace.of(Environment.of(directory)));
     }
 
     SegmentAllocator(Disk disk, Path directory, UUID logId, StorageOptions options, SegmentPace pace) {
+        this.environment = Environment.of(directory);
         this.disk = disk;
         this.directory = directory;
         this.logId = logId;
@@ -103,29 +99,21 @@ final class SegmentAllocator implements Closeable {
 
     /** Uses a spare segment that already existed when the log was opened. */
     void adopt(Segment segment) {
-        FutureTask<Segment> done = new FutureTask<>(() -> segment);
-        done.run();
+        Spare done = new Spare();
+        done.made = segment;
         spare = done;
-        made = segment;
     }
 
     /** Begins to make the segment after this one, which is being filled. */
     void prepare(Segment current) {
-        CountDownLatch noLonger = new CountDownLatch(1);
-        FutureTask<Segment> task = new FutureTask<>(() -> {
-            Segment next = makeWhenThereIsRoom(current, noLonger);
-            made = next;
-            return next;
-        });
-        Thread maker = new Thread(task, "handover-segment-" + directory.getFileName() + "-" + current.end());
-        maker.setDaemon(true);
+        Spare next = new Spare();
+        ManagedThread maker = environment.newLoop(
+                "handover-segment-" + directory.getFileName() + "-" + current.end(), () -> attempt(current, next));
         thread = maker;
-        wanted = noLonger;
         filled = 0;
         due = Long.MAX_VALUE;
-        made = null;
-        spare = task;
-        demand.begun(System.nanoTime());
+        spare = next;
+        demand.begun(environment.nanoTime());
         maker.start();
     }
 
@@ -135,7 +123,7 @@ final class SegmentAllocator implements Closeable {
      */
     void release(List<Segment> segments) throws IOException {
         boolean plenty = new Journals.Room(directory, disk.usableBytes(directory), options.reserveBytes()).isPlenty();
-        int needed = demand.released(segments.size(), System.nanoTime());
+        int needed = demand.released(segments.size(), environment.nanoTime());
         int wanted = plenty ? needed : 0;
         released.addAll(segments);
         while (released.size() > wanted) {
@@ -160,7 +148,8 @@ final class SegmentAllocator implements Closeable {
      * another one is made in its place.
      */
     boolean hasRoomBehind(Segment current) {
-        Segment next = made;
+        Spare present = spare;
+        Segment next = present == null ? null : present.made;
         if (sparse || next == null) {
             return false;
         }
@@ -174,37 +163,52 @@ final class SegmentAllocator implements Closeable {
     /** Reports how far the writer is in its segment. */
     void filled(long bytes) {
         filled = bytes;
-        if (bytes >= due) {
-            LockSupport.unpark(thread);
+        if (bytes >= due && thread != null) {
+            thread.wake();
         }
     }
 
     /**
-     * Makes the next segment. While the disk is nearly full, tries again from time to time until the writer can wait no
-     * longer.
+     * Tries to make the next segment, and returns the time until the next attempt. While the disk is nearly full, the
+     * attempts continue until the writer can wait no longer.
      */
-    private Segment makeWhenThereIsRoom(Segment current, CountDownLatch noLonger) throws IOException {
+    private long attempt(Segment current, Spare next) {
         try {
-            while (true) {
-                try {
-                    return makeSlowly(current, noLonger);
-                } catch (NoSpaceException e) {
-                    lacksRoom = e.whileItWaits();
-                    waitForRoom(e, noLonger);
-                } catch (IOException e) {
-                    if (closed || !IoErrors.isOutOfFiles(e)) {
-                        throw e;
-                    }
-                    lacksRoom = "no segment can be made in " + directory + ": " + IoErrors.reason(e);
-                    waitForRoom(new NoSpaceException(lacksRoom, e), noLonger);
-                }
+            if (next.lack == null || !next.wanted) {
+                next.made = makeOrNoteLack(current, next);
             }
-        } finally {
-            lacksRoom = null;
+            if (next.made == null) {
+                if (!next.wanted) {
+                    return LOOK_EVERY_NANOS;
+                }
+                next.failure = next.lack;
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            next.failure = e;
         }
+        next.lacksRoom = null;
+        return ManagedThread.END;
     }
 
-    private Segment makeSlowly(Segment current, CountDownLatch noLonger) throws IOException {
+    /** Returns null if disk space or file descriptors are lacking. */
+    private @Nullable Segment makeOrNoteLack(Segment current, Spare next) throws IOException {
+        try {
+            return makeSlowly(current, () -> next.wanted);
+        } catch (NoSpaceException e) {
+            next.lacksRoom = e.whileItWaits();
+            next.lack = e;
+        } catch (IOException e) {
+            if (closed || !IoErrors.isOutOfFiles(e)) {
+                throw e;
+            }
+            String reason = "no segment can be made in " + directory + ": " + IoErrors.reason(e);
+            next.lacksRoom = reason;
+            next.lack = new NoSpaceException(reason, e);
+        }
+        return null;
+    }
+
+    private Segment makeSlowly(Segment current, BooleanSupplier wanted) throws IOException {
         boolean asSparse = sparse;
         long size = options.sizeAt(current.end(), asSparse);
         Segment again = again(current.end(), size);
@@ -213,7 +217,7 @@ final class SegmentAllocator implements Closeable {
         }
         pace.begin();
         try {
-            return make(segment(current.end(), size, asSparse), BEHIND * current.size() / size, noLonger);
+            return make(segment(current.end(), size, asSparse), BEHIND * current.size() / size, wanted);
         } finally {
             pace.end();
         }
@@ -242,50 +246,30 @@ final class SegmentAllocator implements Closeable {
         return next;
     }
 
-    private void waitForRoom(NoSpaceException problem, CountDownLatch wanted) throws IOException {
-        try {
-            if (wanted.await(LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS)) {
-                throw problem;
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while waiting for room in " + directory);
-        }
-    }
-
     /**
      * Leaves disk and processor to the logs for this time. Ends earlier if the writer has come this far or waits for
      * the segment, or if the log is closed.
      */
-    private void pause(long nanos, long until, CountDownLatch wanted) {
+    private void pause(long nanos, long until, BooleanSupplier wanted) {
         due = until;
-        if (filled < until && wanted.getCount() > 0 && !closed) {
-            LockSupport.parkNanos(nanos);
+        if (filled < until && !wanted.getAsBoolean() && !closed) {
+            environment.park(nanos);
         }
         due = Long.MAX_VALUE;
     }
 
     /** Returns why the next segment could not be made; empty if it was made, or is being made. Any thread. */
     Optional<String> problem() {
-        String lack = lacksRoom;
+        Spare present = spare;
+        if (present == null) {
+            return Optional.empty();
+        }
+        String lack = present.lacksRoom;
         if (lack != null) {
             return Optional.of(lack);
         }
-        FutureTask<Segment> task = spare;
-        if (task == null || !task.isDone()) {
-            return Optional.empty();
-        }
-        try {
-            task.get(0, TimeUnit.SECONDS);
-            return Optional.empty();
-        } catch (ExecutionException e) {
-            return Optional.of(IoErrors.reason(e));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Optional.empty();
-        } catch (TimeoutException | CancellationException e) {
-            throw new IllegalStateException("a finished task had no result", e);
-        }
+        Throwable failure = present.failure;
+        return failure == null ? Optional.empty() : Optional.of(IoErrors.reason(failure));
     }
 
     /**
@@ -303,43 +287,51 @@ final class SegmentAllocator implements Closeable {
         if (ready == null) {
             boolean asSparse = sparse;
             long fitting = Math.max(options.sizeAt(start, asSparse), Block.roundedUp(size));
-            return make(segment(start, fitting, asSparse), 0, new CountDownLatch(0));
+            return make(segment(start, fitting, asSparse), 0, AT_ONCE);
         }
         return ready;
     }
 
     private @Nullable Segment await() throws IOException {
-        FutureTask<Segment> task = spare;
-        if (task == null) {
+        Spare present = spare;
+        if (present == null) {
             return null;
         }
         hurry();
         try {
-            return task.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof NoSpaceException) {
-                return null; // nothing was written; there may be room by now
+            if (!present.isDone() && thread != null) {
+                thread.join(TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS));
             }
-            throw new IOException(
-                    "the next segment in " + directory + " could not be made: " + IoErrors.reason(e), e.getCause());
-        } catch (TimeoutException e) {
-            throw new IOException(
-                    "the disk took longer than " + TIMEOUT_SECONDS + " s to make a segment in " + directory, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for a segment in " + directory
                     + "; the thread that writes a log must not be interrupted");
         }
+        if (!present.isDone()) {
+            throw new IOException(
+                    "the disk took longer than " + TIMEOUT_SECONDS + " s to make a segment in " + directory);
+        }
+        Throwable failure = present.failure;
+        if (failure != null && !(failure instanceof NoSpaceException)) {
+            throw new IOException(
+                    "the next segment in " + directory + " could not be made: " + IoErrors.reason(failure), failure);
+        }
+        return present.made; // null after a lack of room: nothing was written, and there may be room by now
     }
 
     private void hurry() {
-        wanted.countDown();
-        LockSupport.unpark(thread);
+        Spare present = spare;
+        if (present != null) {
+            present.wanted = true;
+        }
+        if (thread != null) {
+            thread.wake();
+        }
     }
 
     /** Makes a segment. It and its name are durable on return. */
     Segment make(long start, long size) throws IOException {
-        return make(segment(start, size, false), 0, new CountDownLatch(0));
+        return make(segment(start, size, false), 0, AT_ONCE);
     }
 
     private Segment segment(long start, long size, boolean asSparse) {
@@ -351,7 +343,7 @@ final class SegmentAllocator implements Closeable {
      *
      * @param behind how far the writer may be in its segment for each byte of this one
      */
-    private Segment make(Segment segment, double behind, CountDownLatch noLonger) throws IOException {
+    private Segment make(Segment segment, double behind, BooleanSupplier wanted) throws IOException {
         long size = segment.size();
         long usable = disk.usableBytes(directory);
         if (usable - size < options.reserveBytes()) {
@@ -375,9 +367,9 @@ final class SegmentAllocator implements Closeable {
                     if (!file.isDirect()) {
                         file.force();
                     }
-                    pause(pace.pauseNanos(portion), (long) (behind * at), noLonger);
+                    pause(pace.pauseNanos(portion), (long) (behind * at), wanted);
                 } else if (at % BREATHE_EVERY == 0) {
-                    pause(BREATH_NANOS, Long.MAX_VALUE, noLonger);
+                    pause(BREATH_NANOS, Long.MAX_VALUE, wanted);
                 }
             }
             Disk.writeFully(file, segment.header(logId), 0);
@@ -415,18 +407,36 @@ final class SegmentAllocator implements Closeable {
     public void close() throws IOException {
         closed = true;
         hurry();
-        Thread maker = thread;
+        ManagedThread maker = thread;
         if (maker == null) {
             return;
         }
         try {
-            maker.join(TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
+            maker.join(TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while waiting for " + maker.getName());
+            throw new InterruptedIOException("interrupted while waiting for " + maker.name());
         }
         if (maker.isAlive()) {
-            throw new IOException(maker.getName() + " hangs in the disk and could not be stopped");
+            throw new IOException(maker.name() + " hangs in the disk and could not be stopped");
+        }
+    }
+
+    /** The state of the next segment. */
+    private static final class Spare {
+        /** Whether the writer waits for the segment, or the log is closed. */
+        volatile boolean wanted;
+
+        volatile @Nullable Segment made;
+        volatile @Nullable Throwable failure;
+        /** The message for the time in which further attempts are made. */
+        volatile @Nullable String lacksRoom;
+        /** The failure of the last attempt that may be repeated. Used only by the thread that makes the segment. */
+        @Nullable
+        NoSpaceException lack;
+
+        boolean isDone() {
+            return made != null || failure != null;
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.handover.replication.storage;
 
+import dev.handover.internal.Environment;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -7,14 +8,16 @@ import java.util.concurrent.atomic.AtomicInteger;
  * share the device: what many logs make at the same time would delay all syncs for seconds. Any thread.
  */
 final class SegmentPace {
-    /** The pace of all logs of this process: 40 MB/s together. */
-    static final SegmentPace OF_THE_PROCESS = new SegmentPace(24);
-
     private final long nanosPerByte;
     private final AtomicInteger making = new AtomicInteger();
 
     SegmentPace(long nanosPerByte) {
         this.nanosPerByte = nanosPerByte;
+    }
+
+    /** Returns the pace of all logs of a process: 40 MB/s together. */
+    static SegmentPace of(Environment environment) {
+        return environment.shared(SegmentPace.class, any -> new SegmentPace(24));
     }
 
     /** Another segment is being made. */

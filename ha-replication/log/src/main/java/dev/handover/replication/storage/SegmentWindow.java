@@ -17,6 +17,12 @@ final class SegmentWindow {
         this.bytes = bytes;
     }
 
+    /** Returns memory for a window of at most {@code most} bytes on the segment: {@code present} if that is enough. */
+    static byte[] memoryFor(Segment segment, int most, byte[] present) {
+        int size = (int) Math.min(most, segment.size());
+        return present.length >= size ? present : new byte[size];
+    }
+
     byte[] bytes() {
         return bytes;
     }

@@ -1,6 +1,7 @@
 package dev.handover.replication.storage;
 
 import dev.handover.Configuration;
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.SnapshotPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -181,13 +182,14 @@ final class SnapshotFiles implements SnapshotStore {
     public SnapshotSink create(
             SnapshotPosition position, UUID lineage, @Nullable Configuration configuration, int featureLevel)
             throws IOException {
+        Environment environment = Environment.of(directory);
         SnapshotInfo begun = new SnapshotInfo(
-                UUID.randomUUID(),
+                environment.randomUuid(),
                 position,
                 lineage,
                 SnapshotHeader.fitting(configuration),
                 featureLevel,
-                System.currentTimeMillis(),
+                environment.currentTimeMillis(),
                 0,
                 0);
         return SnapshotWriter.create(this, path(begun, TAKING), begun);

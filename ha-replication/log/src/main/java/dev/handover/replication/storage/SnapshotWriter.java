@@ -1,5 +1,6 @@
 package dev.handover.replication.storage;
 
+import dev.handover.internal.Environment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -25,7 +26,7 @@ final class SnapshotWriter implements SnapshotSink {
     private final Disk.WritableFile file;
     private final ByteBuffer block = ByteBuffer.allocate(SnapshotBlock.SIZE).position(SnapshotBlock.HEADER);
     private final CRC32C content = new CRC32C();
-    private final BackgroundIoThrottle throttle = new BackgroundIoThrottle();
+    private final BackgroundIoThrottle throttle;
     private long number;
     private int unforced;
     private boolean failed;
@@ -38,6 +39,7 @@ final class SnapshotWriter implements SnapshotSink {
         this.begun = begun;
         this.received = received;
         blocks = new SnapshotBlock(begun.id());
+        throttle = new BackgroundIoThrottle(Environment.of(temporary));
         files.checkSpace(FORCE_EVERY);
         file = files.disk().open(temporary);
     }

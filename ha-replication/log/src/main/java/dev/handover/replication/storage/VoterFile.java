@@ -1,6 +1,7 @@
 package dev.handover.replication.storage;
 
 import dev.handover.NodeId;
+import dev.handover.internal.Environment;
 import dev.handover.io.ProcessLock;
 import dev.handover.io.internal.FileSystemRules;
 import dev.handover.logging.Loggers;
@@ -56,6 +57,9 @@ public final class VoterFile implements Closeable {
     private static final Pattern NAME = Pattern.compile("registers-(\\d{1,18})");
     private static final int FRAME = 16;
     private static final long SMALLEST_HALF_BYTES = 1 << 20;
+    /** A simulation starts thousands of voters, and reaches the change to the next file with few writes. */
+    private static final long SIMULATED_HALF_BYTES = 32 << 10;
+
     private static final int HEADERS = 2 * Block.SIZE;
     private final Disk disk;
     private final Path directory;
@@ -141,7 +145,8 @@ public final class VoterFile implements Closeable {
      * @throws IOException in the cases of {@link #check}, or if the directory cannot be read or written
      */
     public static VoterFile open(Path directory, NodeId node) throws IOException {
-        return open(Disk.REAL, directory, node, SMALLEST_HALF_BYTES);
+        long smallestHalf = Disk.isOfSystem(directory) ? SMALLEST_HALF_BYTES : SIMULATED_HALF_BYTES;
+        return open(Disk.REAL, directory, node, smallestHalf);
     }
 
     static VoterFile open(Disk disk, Path directory, NodeId node, long smallestHalf) throws IOException {
@@ -160,7 +165,7 @@ public final class VoterFile implements Closeable {
                     node,
                     smallestHalf,
                     lock,
-                    found == null ? new VoterState(UUID.randomUUID()) : found,
+                    found == null ? new VoterState(Environment.of(directory).randomUuid()) : found,
                     newest + 1);
             return opened;
         } finally {
@@ -208,7 +213,7 @@ public final class VoterFile implements Closeable {
     public void replace() throws IOException {
         file.close();
         setAside(disk, directory, number);
-        state = new VoterState(UUID.randomUUID());
+        state = new VoterState(Environment.of(directory).randomUuid());
         file = next(number + 1);
     }
 
