@@ -244,7 +244,7 @@ public final class Proposer {
         }
     }
 
-    /** Time has passed. To be called every few milliseconds while something is under way. */
+    /** Time has passed. Call it after {@link #nanosUntilDue}, or more often. */
     public void tick(long now) {
         Set<Operation<?>> all = new LinkedHashSet<>(active.values());
         changes.values().forEach(all::addAll);
@@ -263,6 +263,23 @@ public final class Proposer {
                 ask(listing, now);
             }
         }
+    }
+
+    /** Returns the time after which {@link #tick} has something to do; {@link Long#MAX_VALUE} while it is idle. */
+    public long nanosUntilDue(long now) {
+        long nanos = Long.MAX_VALUE;
+        for (Operation<?> operation : active.values()) {
+            nanos = Math.min(nanos, Math.min(operation.deadline - now, operation.dueNanos - now));
+        }
+        for (Iterable<Operation<?>> queued : changes.values()) {
+            for (Operation<?> operation : queued) {
+                nanos = Math.min(nanos, operation.deadline - now);
+            }
+        }
+        for (Listing listing : listings.values()) {
+            nanos = Math.min(nanos, Math.min(listing.deadline - now, listing.dueNanos - now));
+        }
+        return nanos;
     }
 
     /** Returns whether nothing is under way. */

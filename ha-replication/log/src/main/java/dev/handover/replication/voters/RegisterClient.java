@@ -1,6 +1,7 @@
 package dev.handover.replication.voters;
 
 import dev.handover.NodeId;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.register.Proposer;
 import dev.handover.replication.register.Proposer.Ended;
@@ -18,9 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -67,10 +66,11 @@ final class RegisterClient extends TurnThread {
         }
     }
 
-    RegisterClient(NodeId self, BiConsumer<NodeId, RegisterMessage> send) {
-        super("handover-" + self + "-registers");
+    RegisterClient(Environment environment, NodeId self, BiConsumer<NodeId, RegisterMessage> send) {
+        super(environment, "handover-" + self + "-registers");
         this.send = send;
-        proposer = new Proposer(UUID.randomUUID(), TIMEOUT_NANOS, bound -> ThreadLocalRandom.current()
+        proposer = new Proposer(environment.randomUuid(), TIMEOUT_NANOS, bound -> environment
+                .random()
                 .nextLong(bound));
         proposer.connected(self);
     }
@@ -86,18 +86,18 @@ final class RegisterClient extends TurnThread {
     void connected(NodeId peer) {
         run(() -> {
             proposer.connected(peer);
-            long now = System.nanoTime(); // changes may have been missed
+            long now = environment.nanoTime(); // changes may have been missed
             watches.keySet().forEach(name -> news.putIfAbsent(name, now + NEWS_NANOS));
         });
     }
 
     void disconnected(NodeId peer) {
-        run(() -> proposer.disconnected(peer, System.nanoTime()));
+        run(() -> proposer.disconnected(peer, environment.nanoTime()));
     }
 
     void received(NodeId from, RegisterMessage message) {
         receive(() -> {
-            long now = System.nanoTime();
+            long now = environment.nanoTime();
             if (message instanceof Changed changed) {
                 for (String name : changed.names()) {
                     if (watches.containsKey(name)) {
@@ -112,8 +112,8 @@ final class RegisterClient extends TurnThread {
 
     /** Changes a register. Fails with an {@link IOException} if the result is not known in time. */
     <T> CompletableFuture<Result<T>> change(String name, RegisterChange<T> change) {
-        CompletableFuture<Result<T>> future = new CompletableFuture<>();
-        submit(future, () -> proposer.change(name, change, System.nanoTime()), end -> {
+        CompletableFuture<Result<T>> future = environment.newFuture();
+        submit(future, () -> proposer.change(name, change, environment.nanoTime()), end -> {
             @SuppressWarnings("unchecked") // the operation's own result
             Stored<T> stored = (Stored<T>) end;
             future.complete(new Result<>(stored.result(), stored.register()));
@@ -123,20 +123,20 @@ final class RegisterClient extends TurnThread {
 
     /** Reads a register. Fails with an {@link IOException} if most voters do not answer. */
     CompletableFuture<Register> read(String name) {
-        CompletableFuture<Register> future = new CompletableFuture<>();
+        CompletableFuture<Register> future = environment.newFuture();
         submit(
                 future,
-                () -> proposer.read(name, System.nanoTime()),
+                () -> proposer.read(name, environment.nanoTime()),
                 end -> future.complete(((Stored<?>) end).register()));
         return future;
     }
 
     /** Lists the names of registers that begin so. */
     CompletableFuture<SortedSet<String>> names(String prefix) {
-        CompletableFuture<SortedSet<String>> future = new CompletableFuture<>();
+        CompletableFuture<SortedSet<String>> future = environment.newFuture();
         submit(
                 future,
-                () -> proposer.names(prefix, System.nanoTime()),
+                () -> proposer.names(prefix, environment.nanoTime()),
                 end -> future.complete(((Listed<?>) end).names()));
         return future;
     }
@@ -160,7 +160,7 @@ final class RegisterClient extends TurnThread {
         Watch watch = new Watch(listener);
         run(() -> {
             watches.computeIfAbsent(name, key -> new ArrayList<>()).add(watch);
-            news.put(name, System.nanoTime());
+            news.put(name, environment.nanoTime());
         });
         return () -> run(() -> {
             List<Watch> all = watches.getOrDefault(name, new ArrayList<>());
@@ -173,12 +173,17 @@ final class RegisterClient extends TurnThread {
 
     @Override
     long patienceNanos() {
-        return proposer.isIdle() && news.isEmpty() ? IDLE_NANOS : BUSY_NANOS;
+        long now = environment.nanoTime();
+        long patience = Math.min(IDLE_NANOS, proposer.nanosUntilDue(now));
+        for (long due : news.values()) {
+            patience = Math.min(patience, due - now);
+        }
+        return Math.max(BUSY_NANOS, patience);
     }
 
     @Override
     void endTurn() {
-        long now = System.nanoTime();
+        long now = environment.nanoTime();
         readNews(now);
         proposer.tick(now);
         Proposer.Turn turn = proposer.turn();
@@ -214,7 +219,7 @@ final class RegisterClient extends TurnThread {
                 }
             }
         } else {
-            news.putIfAbsent(name, System.nanoTime() + IDLE_NANOS);
+            news.putIfAbsent(name, environment.nanoTime() + IDLE_NANOS);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.handover.replication.voters;
 
 import dev.handover.NodeId;
+import dev.handover.internal.Environment;
 import dev.handover.replication.register.RegisterCodec;
 import dev.handover.replication.register.RegisterMessage;
 import java.util.List;
@@ -17,13 +18,15 @@ final class Switchboard implements ClusterGate.Listener {
             VoterClocks clocks,
             @Nullable VoterThread voter) {}
 
+    private final Environment environment;
     private final NodeId self;
     private final ClusterGate gate;
     private volatile Parts parts;
     private volatile RegisterLink link = (to, message) -> {};
 
     @SuppressWarnings("NullAway.Init") // the parts need this object, and are attached before they are started
-    Switchboard(NodeId self, Voters setting, ClusterGate.Start start) {
+    Switchboard(Environment environment, NodeId self, Voters setting, ClusterGate.Start start) {
+        this.environment = environment;
         this.self = self;
         gate = new ClusterGate(self, setting, start, this);
     }
@@ -92,7 +95,7 @@ final class Switchboard implements ClusterGate.Listener {
         if (message instanceof RegisterMessage.Members list) {
             to.client.run(() -> to.members.received(from, list));
         } else if (message instanceof RegisterMessage.AskTime ask) {
-            send(from, new RegisterMessage.TimeIs(ask.id(), System.currentTimeMillis()));
+            send(from, new RegisterMessage.TimeIs(ask.id(), environment.currentTimeMillis()));
         } else if (message instanceof RegisterMessage.TimeIs time) {
             to.client.run(() -> to.clocks.received(time));
         } else if (message instanceof RegisterMessage.Answer || message instanceof RegisterMessage.Changed) {

@@ -1,5 +1,7 @@
 package dev.handover.replication.voters;
 
+import dev.handover.internal.Environment;
+import dev.handover.internal.ManagedThread;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -11,16 +13,24 @@ abstract class TurnThread {
     /** Messages beyond this number are dropped, as a broken connection would do: whoever waits for them asks again. */
     private static final int MOST_WAITING = 1 << 16;
 
+    private static final long AFTER_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    final Environment environment;
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
-    private final Thread thread;
+    private final List<Runnable> taken = new ArrayList<>();
+    private final ManagedThread thread;
+    /** Time of the next turn if no task comes before. */
+    private long dueNanos;
+
     private volatile boolean closed;
 
-    TurnThread(String name) {
-        thread = new Thread(this::work, name);
-        thread.setDaemon(true);
+    TurnThread(Environment environment, String name) {
+        this.environment = environment;
+        thread = environment.newLoop(name, this::turn);
     }
 
     final void start() {
+        dueNanos = environment.nanoTime() + patienceNanos();
         thread.start();
     }
 
@@ -28,6 +38,7 @@ abstract class TurnThread {
     final void run(Runnable task) {
         if (!closed) {
             tasks.add(task);
+            thread.wake();
         }
     }
 
@@ -42,36 +53,37 @@ abstract class TurnThread {
         return closed;
     }
 
-    private void work() {
-        List<Runnable> turn = new ArrayList<>();
-        while (!closed) {
+    private long turn() {
+        Thread.interrupted(); // only a closed thread ends, and an interrupt would close the voter's file
+        if (!tasks.isEmpty() || environment.nanoTime() - dueNanos >= 0) {
             try {
-                Runnable first = tasks.poll(patienceNanos(), TimeUnit.NANOSECONDS);
-                if (first != null) {
-                    turn.add(first);
-                    runAll(turn);
-                }
+                runAll();
                 endTurn();
-            } catch (InterruptedException e) {
-                // only a closed thread ends; somebody has interrupted the wrong one
+                dueNanos = environment.nanoTime() + patienceNanos();
             } catch (RuntimeException | Error e) {
+                dueNanos = environment.nanoTime() + AFTER_FAILURE_NANOS;
                 failed(e);
             }
         }
-        runAll(turn); // each caller that waits must get an answer
-        ended();
+        if (closed) {
+            runAll(); // each caller that waits must get an answer
+            ended();
+            return ManagedThread.END;
+        }
+        // A wait inside the turn may have used up the wake-up of a task, or that of close.
+        return tasks.isEmpty() && !closed ? Math.max(0, dueNanos - environment.nanoTime()) : 0;
     }
 
-    private void runAll(List<Runnable> turn) {
-        tasks.drainTo(turn);
-        for (Runnable task : turn) {
+    private void runAll() {
+        tasks.drainTo(taken);
+        for (Runnable task : taken) {
             try {
                 task.run();
             } catch (RuntimeException | Error e) { // the other tasks still run
                 failed(e);
             }
         }
-        turn.clear();
+        taken.clear();
     }
 
     /** Returns how long to wait for a task before the next turn. */
@@ -89,10 +101,10 @@ abstract class TurnThread {
     /** Ends the thread after the present turn, and waits for that. On the thread itself it does not wait. */
     final void close(long timeoutMillis) {
         closed = true;
-        tasks.add(() -> {});
-        if (Thread.currentThread() != thread) {
+        thread.wake();
+        if (!thread.isCurrent()) {
             try {
-                thread.join(timeoutMillis);
+                thread.join(TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

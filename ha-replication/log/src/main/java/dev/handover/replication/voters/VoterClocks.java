@@ -3,10 +3,10 @@ package dev.handover.replication.voters;
 import dev.handover.NodeId;
 import dev.handover.coordination.VersionedRecord;
 import dev.handover.coordination.VoterStatus;
+import dev.handover.internal.Environment;
 import dev.handover.replication.register.RegisterMessage;
 import dev.handover.replication.register.RegisterMessage.AskTime;
 import dev.handover.replication.register.RegisterMessage.TimeIs;
-import dev.handover.timing.Timers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,6 +28,7 @@ final class VoterClocks {
     /** Two clocks that differ by more do not say which one is right. */
     private static final long TOLERATED_MILLIS = 1000;
 
+    private final Environment environment;
     private final Supplier<VoterStatus> voters;
     private final BiConsumer<NodeId, RegisterMessage> send;
     private final Consumer<Runnable> thread;
@@ -36,23 +37,31 @@ final class VoterClocks {
 
     /** A question to all voters that answer. */
     private static final class Question {
-        final CompletableFuture<Long> answer = new CompletableFuture<>();
-        final long askedNanos = System.nanoTime();
-        final long askedMillis = System.currentTimeMillis();
+        final CompletableFuture<Long> answer;
+        final long askedNanos;
+        final long askedMillis;
         final int asked;
         /** Number of answers from which the time can be known. */
         final int needed;
         /** By how much the clock of this process is ahead of each voter's. */
         final List<Long> aheadMillis = new ArrayList<>();
 
-        Question(int asked, int needed) {
+        Question(Environment environment, int asked, int needed) {
+            answer = environment.newFuture();
+            askedNanos = environment.nanoTime();
+            askedMillis = environment.currentTimeMillis();
             this.asked = asked;
             this.needed = needed;
         }
     }
 
     /** {@code thread} runs tasks one at a time; everything here happens in such tasks. */
-    VoterClocks(Supplier<VoterStatus> voters, BiConsumer<NodeId, RegisterMessage> send, Consumer<Runnable> thread) {
+    VoterClocks(
+            Environment environment,
+            Supplier<VoterStatus> voters,
+            BiConsumer<NodeId, RegisterMessage> send,
+            Consumer<Runnable> thread) {
+        this.environment = environment;
         this.voters = voters;
         this.send = send;
         this.thread = thread;
@@ -69,14 +78,15 @@ final class VoterClocks {
         if (!present.canDecide()) {
             return CompletableFuture.failedFuture(new IOException(present.problem()));
         }
-        Question question = new Question(answering.size(), present.voters().size() / 2 + 1);
+        Question question =
+                new Question(environment, answering.size(), present.voters().size() / 2 + 1);
         thread.accept(() -> {
             long number = ++last;
             questions.put(number, question);
             question.answer.whenComplete((time, failure) -> thread.accept(() -> questions.remove(number)));
             answering.forEach(voter -> send.accept(voter, new AskTime(number)));
         });
-        return Timers.SHARED.orTimeout(question.answer, TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        return environment.timers().orTimeout(question.answer, TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     void received(TimeIs time) {
@@ -84,11 +94,11 @@ final class VoterClocks {
         if (question == null) {
             return;
         }
-        long tookMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - question.askedNanos);
+        long tookMillis = TimeUnit.NANOSECONDS.toMillis(environment.nanoTime() - question.askedNanos);
         question.aheadMillis.add(question.askedMillis + tookMillis / 2 - time.millis());
         Long ahead = question.aheadMillis.size() < question.needed ? null : median(question.aheadMillis);
         if (ahead != null) { // the others may have stopped since
-            question.answer.complete(System.currentTimeMillis() - ahead);
+            question.answer.complete(environment.currentTimeMillis() - ahead);
         } else if (question.aheadMillis.size() == question.asked) {
             question.answer.completeExceptionally(new IOException(
                     "the clocks of the voters differ, and too few of them answer to tell which one is right"));

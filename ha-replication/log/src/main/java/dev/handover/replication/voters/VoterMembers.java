@@ -4,6 +4,7 @@ import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.Membership;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.register.MemberCodec;
 import dev.handover.replication.register.RegisterMessage;
@@ -29,6 +30,7 @@ import org.slf4j.Logger;
 final class VoterMembers implements Membership {
     private static final Logger LOG = Loggers.of(VoterMembers.class);
 
+    private final Environment environment;
     private final NodeId self;
     private final List<NodeId> voters;
     private final BiConsumer<NodeId, RegisterMessage> send;
@@ -44,15 +46,21 @@ final class VoterMembers implements Membership {
 
     private @Nullable Announced own;
     /** Usually above those of the process before. {@link #overtake} corrects it if that one's clock was ahead. */
-    private long number = System.currentTimeMillis() << 16;
+    private long number;
 
     /** {@code thread} runs tasks one at a time; everything here happens in such tasks. */
     VoterMembers(
-            NodeId self, List<NodeId> voters, BiConsumer<NodeId, RegisterMessage> send, Consumer<Runnable> thread) {
+            Environment environment,
+            NodeId self,
+            List<NodeId> voters,
+            BiConsumer<NodeId, RegisterMessage> send,
+            Consumer<Runnable> thread) {
+        this.environment = environment;
         this.self = self;
         this.voters = voters;
         this.send = send;
         this.thread = thread;
+        number = environment.currentTimeMillis() << 16;
     }
 
     /** Returns where this node listens, for messages. */
@@ -63,7 +71,7 @@ final class VoterMembers implements Membership {
     @Override
     public CompletableFuture<Void> announce(Member member) {
         address = member.host() + ":" + member.port();
-        CompletableFuture<Void> visible = new CompletableFuture<>();
+        CompletableFuture<Void> visible = environment.newFuture();
         thread.accept(() -> {
             own = new Announced(self, ++number, MemberCodec.encode(member));
             waiting.put(number, visible);
@@ -78,7 +86,7 @@ final class VoterMembers implements Membership {
 
     /** Has the voters forget this node. Completes when that was sent. */
     CompletableFuture<@Nullable Void> leave() {
-        CompletableFuture<@Nullable Void> sent = new CompletableFuture<>();
+        CompletableFuture<@Nullable Void> sent = environment.newFuture();
         thread.accept(() -> {
             if (own != null) {
                 own = new Announced(self, ++number, new byte[0]);

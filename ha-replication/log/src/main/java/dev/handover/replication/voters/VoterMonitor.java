@@ -4,6 +4,7 @@ import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.coordination.Reachability;
 import dev.handover.coordination.VoterStatus;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.register.RegisterMessage.Here;
 import dev.handover.replication.register.VoterList;
@@ -38,12 +39,13 @@ final class VoterMonitor {
     private String reported = "";
     private boolean reportedEarly;
     private boolean differenceReported;
-    private long changedNanos = System.nanoTime();
+    private long changedNanos;
 
-    VoterMonitor(NodeId self, List<NodeId> setting, Consumer<Runnable> thread) {
+    VoterMonitor(Environment environment, NodeId self, List<NodeId> setting, Consumer<Runnable> thread) {
         this.self = self;
         this.setting = setting;
         this.thread = thread;
+        changedNanos = environment.nanoTime();
         status = present();
     }
 

@@ -14,6 +14,7 @@ import dev.handover.coordination.StoreDescription;
 import dev.handover.coordination.StoreRefusedException;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.coordination.VoterStatus;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.register.GroupRecord;
 import dev.handover.replication.register.RegisterChange;
@@ -22,7 +23,6 @@ import dev.handover.replication.register.VoterList;
 import dev.handover.replication.storage.StoredGroups;
 import dev.handover.replication.storage.VoterFile;
 import dev.handover.replication.voters.ClusterGate.Start;
-import dev.handover.timing.Timers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -46,7 +46,7 @@ import org.slf4j.Logger;
  * A configuration store that a few nodes of the cluster keep themselves, the <em>voters</em>. A change is stored when
  * most voters have it on their disks. Its messages use the connections that the nodes have anyway.
  */
-public final class VoterStore implements ConfigurationStore {
+public final class VoterStore implements ConfigurationStore, Environment.Holder {
     /**
      * Size that a message may have: a voter that catches up gets registers until there are 256 KiB, and the last one
      * can be a record of {@link RecordStore#MAX_BYTES}.
@@ -60,9 +60,10 @@ public final class VoterStore implements ConfigurationStore {
 
     private static final long LEAVE_MILLIS = 200;
 
+    private final Environment environment;
     private final NodeId self;
     private final Voters setting;
-    private final UUID process = UUID.randomUUID();
+    private final UUID process;
     private final RegisterClient client;
     private final VoterMembers members;
     private final VoterRecords records;
@@ -81,20 +82,23 @@ public final class VoterStore implements ConfigurationStore {
      * @throws IOException if the voter's file cannot be opened
      */
     public VoterStore(NodeId self, Voters setting, Path directory, boolean fresh) throws IOException {
-        this(self, setting, fresh ? Start.EMPTY : Start.WITH_DATA, directory);
+        this(Environment.of(directory), self, setting, fresh ? Start.EMPTY : Start.WITH_DATA, directory);
         start();
     }
 
-    private VoterStore(NodeId self, Voters setting, Start start, @Nullable Path directory) throws IOException {
+    private VoterStore(Environment environment, NodeId self, Voters setting, Start start, @Nullable Path directory)
+            throws IOException {
+        this.environment = environment;
         this.self = self;
         this.setting = setting;
+        process = environment.randomUuid();
         List<NodeId> voters = setting.nodes(self);
-        board = new Switchboard(self, setting, start);
+        board = new Switchboard(environment, self, setting, start);
         gate = board.gate();
-        client = new RegisterClient(self, board::send);
-        members = new VoterMembers(self, voters, board::send, client::run);
-        watch = new VoterMonitor(self, voters, client::run);
-        VoterClocks clocks = new VoterClocks(watch::status, board::send, client::run);
+        client = new RegisterClient(environment, self, board::send);
+        members = new VoterMembers(environment, self, voters, board::send, client::run);
+        watch = new VoterMonitor(environment, self, voters, client::run);
+        VoterClocks clocks = new VoterClocks(environment, watch::status, board::send, client::run);
         records = new VoterRecords(client, clocks);
         client.afterTurns(watch::look);
         boolean fresh = start != Start.WITH_DATA;
@@ -151,7 +155,8 @@ public final class VoterStore implements ConfigurationStore {
         Start start = foundsAnyway
                 ? Start.NEW_STORE
                 : StoredGroups.haveHistory(dataDirectory) ? Start.WITH_DATA : Start.EMPTY;
-        return new VoterStore(self, setting, start, VoterFile.directoryIn(dataDirectory));
+        return new VoterStore(
+                Environment.of(dataDirectory), self, setting, start, VoterFile.directoryIn(dataDirectory));
     }
 
     /**
@@ -161,15 +166,25 @@ public final class VoterStore implements ConfigurationStore {
      * @throws IllegalArgumentException if the setting has no addresses
      */
     public static VoterStore of(NodeId self, Voters setting) {
+        return of(self, setting, Environment.SYSTEM);
+    }
+
+    /** Opens the store like {@link #of(NodeId, Voters)}, for a tool that runs in this environment. */
+    public static VoterStore of(NodeId self, Voters setting, Environment environment) {
         if (setting.addresses().isEmpty()) {
             throw new IllegalArgumentException("voters '" + Voters.SELF
                     + "' has no address; write node=host:port with the name and the address of the voter");
         }
         try {
-            return new VoterStore(self, setting, Start.EMPTY, null);
+            return new VoterStore(environment, self, setting, Start.EMPTY, null);
         } catch (IOException e) {
             throw new UncheckedIOException("defect: " + self + " has no file", e);
         }
+    }
+
+    @Override
+    public Environment environment() {
+        return environment;
     }
 
     /** Returns the addresses to which a node always connects; without its own. */
@@ -290,7 +305,7 @@ public final class VoterStore implements ConfigurationStore {
             throw new IllegalArgumentException(
                     "boot counter " + bootCounter + " of replica " + replica + " is below 1; the first start is 1");
         }
-        return recordBoot(group, replica, bootCounter, System.nanoTime());
+        return recordBoot(group, replica, bootCounter, environment.nanoTime());
     }
 
     /** Repeats a request whose result was hidden by those of others: the same process gets the same answer again. */
@@ -302,7 +317,7 @@ public final class VoterStore implements ConfigurationStore {
                         return CompletableFuture.completedFuture(before);
                     }
                     boolean again = cause(failure) instanceof RegisterClient.InDoubtException
-                            && System.nanoTime() - begunNanos < REPEATED_NANOS;
+                            && environment.nanoTime() - begunNanos < REPEATED_NANOS;
                     return again
                             ? recordBoot(group, replica, bootCounter, begunNanos)
                             : CompletableFuture.<Long>failedFuture(cause(failure));
@@ -382,9 +397,8 @@ public final class VoterStore implements ConfigurationStore {
      * connections are closed. Waits until it was sent.
      */
     public void leave() {
-        Timers.SHARED
-                .completeOnTimeout(members.leave(), null, LEAVE_MILLIS, TimeUnit.MILLISECONDS)
-                .join();
+        environment.join(
+                environment.timers().completeOnTimeout(members.leave(), null, LEAVE_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     @Override

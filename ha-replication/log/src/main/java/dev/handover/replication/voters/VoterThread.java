@@ -1,6 +1,7 @@
 package dev.handover.replication.voters;
 
 import dev.handover.NodeId;
+import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.register.RegisterMessage;
@@ -14,7 +15,6 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -40,7 +40,7 @@ final class VoterThread extends TurnThread {
     private final Set<NodeId> connected = new HashSet<>();
     private VoterFile file;
     private VotingNode voter;
-    private long tickedNanos = System.nanoTime();
+    private long tickedNanos;
     private boolean silent;
     private boolean foundingPrevented;
 
@@ -55,7 +55,7 @@ final class VoterThread extends TurnThread {
             Consumer<VoterList> propose,
             Consumer<String> confirm)
             throws IOException {
-        super("handover-" + self + "-voter");
+        super(Environment.of(directory), "handover-" + self + "-voter");
         this.self = self;
         this.setting = setting;
         this.fresh = fresh;
@@ -63,6 +63,7 @@ final class VoterThread extends TurnThread {
         this.propose = propose;
         this.confirm = confirm;
         this.directory = directory;
+        tickedNanos = environment.nanoTime();
         VoterFile.check(directory, self);
     }
 
@@ -79,7 +80,7 @@ final class VoterThread extends TurnThread {
     }
 
     private VotingNode begin() {
-        VotingNode begun = new VotingNode(self, file.state(), setting, fresh, UUID::randomUUID);
+        VotingNode begun = new VotingNode(self, file.state(), setting, fresh, environment::randomUuid);
         begun.preventFounding(foundingPrevented);
         return begun;
     }
@@ -104,7 +105,7 @@ final class VoterThread extends TurnThread {
         run(() -> {
             connected.remove(peer);
             voter.disconnected(peer);
-            board.disconnected(peer, System.nanoTime());
+            board.disconnected(peer, environment.nanoTime());
         });
     }
 
@@ -137,7 +138,7 @@ final class VoterThread extends TurnThread {
 
     @Override
     void endTurn() {
-        long now = System.nanoTime();
+        long now = environment.nanoTime();
         if (now - tickedNanos >= TICK_NANOS) {
             tickedNanos = now;
             voter.tick();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.coordination.Member;
+import dev.handover.internal.Environment;
 import dev.handover.replication.register.MemberCodec;
 import dev.handover.replication.register.RegisterMessage.Announced;
 import dev.handover.replication.register.RegisterMessage.Members;
@@ -21,7 +22,8 @@ class VoterMembersTest {
     /** A tool that got an empty list too early would restore a group although its nodes run. */
     @Test
     void shouldTellNothingBeforeAVoterHasSaidWhoIsThere() {
-        VoterMembers members = new VoterMembers(NodeId.of("tool"), List.of(A), (to, message) -> {}, Runnable::run);
+        VoterMembers members =
+                new VoterMembers(Environment.SYSTEM, NodeId.of("tool"), List.of(A), (to, message) -> {}, Runnable::run);
         List<List<Member>> seen = new ArrayList<>();
         members.watch(seen::add);
         assertThat(seen).isEmpty();
@@ -42,8 +44,12 @@ class VoterMembersTest {
         MemberBoard board = new MemberBoard();
         long tomorrow = (System.currentTimeMillis() + 86_400_000) << 16;
         board.announced(new Announced(d, tomorrow, MemberCodec.encode(new Member(d, "old", 1, 1, 1, Map.of()))));
-        VoterMembers members =
-                new VoterMembers(d, List.of(A), (to, message) -> board.announced((Announced) message), Runnable::run);
+        VoterMembers members = new VoterMembers(
+                Environment.SYSTEM,
+                d,
+                List.of(A),
+                (to, message) -> board.announced((Announced) message),
+                Runnable::run);
         List<List<Member>> seen = new ArrayList<>();
         members.watch(seen::add);
         members.connected(A);
@@ -63,7 +69,8 @@ class VoterMembersTest {
     @Test
     void shouldForgetTheListOfTheLastVoterWhenAnotherOneAnswers() {
         NodeId b = NodeId.of("b");
-        VoterMembers members = new VoterMembers(NodeId.of("d"), List.of(A, b), (to, message) -> {}, Runnable::run);
+        VoterMembers members =
+                new VoterMembers(Environment.SYSTEM, NodeId.of("d"), List.of(A, b), (to, message) -> {}, Runnable::run);
         List<List<Member>> seen = new ArrayList<>();
         members.watch(seen::add);
         members.connected(A);

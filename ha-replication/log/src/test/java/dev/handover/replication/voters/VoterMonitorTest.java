@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.coordination.Reachability;
+import dev.handover.internal.Environment;
 import dev.handover.replication.register.VoterList;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,8 +28,8 @@ class VoterMonitorTest {
                         .map(node -> new VoterList.Seat(node, UUID.randomUUID()))
                         .toList(),
                 List.of());
-        VoterMonitor same = new VoterMonitor(three.get(0), three, Runnable::run);
-        VoterMonitor alone = new VoterMonitor(three.get(0), three.subList(0, 1), Runnable::run);
+        VoterMonitor same = new VoterMonitor(Environment.SYSTEM, three.get(0), three, Runnable::run);
+        VoterMonitor alone = new VoterMonitor(Environment.SYSTEM, three.get(0), three.subList(0, 1), Runnable::run);
 
         same.look(list, System.nanoTime());
         alone.look(list, System.nanoTime());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.NodeId;
 import dev.handover.coordination.VoterStatus;
+import dev.handover.internal.Environment;
 import dev.handover.replication.register.RegisterMessage.Here;
 import dev.handover.replication.register.VoterList;
 import java.util.List;
@@ -23,7 +24,7 @@ class VoterReasonsTest {
             ALL.stream().map(node -> new VoterList.Seat(node, file(node))).toList(),
             List.of());
 
-    private VoterMonitor watch = new VoterMonitor(A, ALL, Runnable::run);
+    private VoterMonitor watch = new VoterMonitor(Environment.SYSTEM, A, ALL, Runnable::run);
 
     private static UUID file(NodeId node) {
         return new UUID(1, node.value().charAt(0));
@@ -61,7 +62,8 @@ class VoterReasonsTest {
 
     @Test
     void shouldNotBlameVotersForTheOutdatedListOfATool() {
-        watch = new VoterMonitor(NodeId.of(NodeId.TOOL + ".1"), List.of(A, B, NodeId.of("x")), Runnable::run);
+        watch = new VoterMonitor(
+                Environment.SYSTEM, NodeId.of(NodeId.TOOL + ".1"), List.of(A, B, NodeId.of("x")), Runnable::run);
         hear(A, file(A), LIST, true);
         hear(B, file(B), LIST, false);
         assertThat(status(LIST).missing().get(C)).contains("is not in the list that was given (--voters)");
