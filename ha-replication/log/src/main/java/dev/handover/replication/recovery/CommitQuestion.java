@@ -10,6 +10,7 @@ import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.StoreRefusedException;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.coordination.VersionedRecord;
+import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Asks the leader of a running group what it has committed, for tools that can reach only the configuration store. The
@@ -110,9 +110,10 @@ public record CommitQuestion(UUID id, GroupId group) {
      * @throws IOException if the configuration store cannot be reached
      */
     public static Answer ask(ConfigurationStore store, GroupId group, Duration patience) throws IOException {
+        Environment environment = Environment.ofHolder(store);
         String unanswered = "its leader did not answer within " + patience.toMillis()
                 + " ms: it may run an older release, be cut off from the configuration store, or there is none";
-        long end = System.nanoTime() + TimeUnit.NANOSECONDS.convert(patience);
+        long end = environment.nanoTime() + TimeUnit.NANOSECONDS.convert(patience);
         try {
             if (!isRunning(store, group, patience)) {
                 return new Answer(
@@ -120,11 +121,13 @@ public record CommitQuestion(UUID id, GroupId group) {
                         "no running node of the group is known to the configuration store");
             }
             RecordStore records = store.records();
-            for (long left = patience.toNanos(); left > 0; left = end - System.nanoTime()) {
+            for (long left = patience.toNanos(); left > 0; left = end - environment.nanoTime()) {
                 Duration turn = Duration.ofNanos(Math.min(left, REPEATED.toNanos()));
-                Optional<CommittedPosition> answer = new CommitQuestion(UUID.randomUUID(), group).ask(records, turn);
+                Optional<CommittedPosition> answer =
+                        new CommitQuestion(environment.randomUuid(), group).ask(environment, records, turn);
                 // Another leader may have committed more if the configuration has changed meanwhile.
-                if (answer.isPresent() && isOfPresentLeader(answer.get(), get(store.read(group), patience))) {
+                if (answer.isPresent()
+                        && isOfPresentLeader(answer.get(), get(environment, store.read(group), patience))) {
                     return new Answer(Optional.of(dated(answer.get(), noted(store, group, patience))), "");
                 }
             }
@@ -140,7 +143,7 @@ public record CommitQuestion(UUID id, GroupId group) {
         CompletableFuture<List<Member>> members = new CompletableFuture<>();
         Registration watch = store.membership().watch(members::complete);
         try {
-            return get(members, patience).stream()
+            return get(Environment.ofHolder(store), members, patience).stream()
                     .anyMatch(member -> member.logs().containsKey(group));
         } finally {
             watch.close();
@@ -169,22 +172,23 @@ public record CommitQuestion(UUID id, GroupId group) {
 
     private static Optional<CommittedPosition> noted(ConfigurationStore store, GroupId group, Duration patience)
             throws IOException {
-        return get(CommittedPosition.read(store, group), patience);
+        return get(Environment.ofHolder(store), CommittedPosition.read(store, group), patience);
     }
 
-    private Optional<CommittedPosition> ask(RecordStore records, Duration patience) throws IOException {
-        Optional<VersionedRecord> before = get(records.read(RECORD), patience);
+    private Optional<CommittedPosition> ask(Environment environment, RecordStore records, Duration patience)
+            throws IOException {
+        Optional<VersionedRecord> before = get(environment, records.read(RECORD), patience);
         int version = before.map(VersionedRecord::version).orElse(RecordStore.NOT_EXISTING);
-        RecordOutcome outcome = get(records.compareAndSet(RECORD, version, encode()), patience);
+        RecordOutcome outcome = get(environment, records.compareAndSet(RECORD, version, encode()), patience);
         if (outcome instanceof RecordOutcome.Conflict) {
-            LockSupport.parkNanos(CONFLICT_PAUSE.toNanos()); // another tool has asked, and will soon have its answer
+            environment.park(CONFLICT_PAUSE.toNanos()); // another tool has asked, and will soon have its answer
             return Optional.empty();
         }
         CompletableFuture<CommittedPosition> answer = new CompletableFuture<>();
         Registration watch =
                 records.watch(RECORD, found -> found.flatMap(this::answerIn).ifPresent(answer::complete));
         try {
-            return Optional.of(answer.get(patience.toNanos(), TimeUnit.NANOSECONDS));
+            return Optional.of(environment.get(answer, patience.toNanos(), TimeUnit.NANOSECONDS));
         } catch (TimeoutException e) {
             return Optional.empty();
         } catch (ExecutionException e) {
@@ -209,9 +213,10 @@ public record CommitQuestion(UUID id, GroupId group) {
         }
     }
 
-    private static <T> T get(CompletableFuture<T> future, Duration patience) throws IOException {
+    private static <T> T get(Environment environment, CompletableFuture<T> future, Duration patience)
+            throws IOException {
         try {
-            return future.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+            return environment.get(future, patience.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof StoreRefusedException refused) {
                 throw refused;

@@ -8,12 +8,12 @@ import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.coordination.VersionedRecord;
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.FeatureLevels;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +25,7 @@ import java.util.concurrent.TimeoutException;
  * interrupted, the same call completes it. Blocks.
  */
 public final class EntrySkip {
+    private final Environment environment;
     private final ConfigurationStore store;
     private final GroupId group;
     private final Duration timeout;
@@ -36,6 +37,7 @@ public final class EntrySkip {
      * @param timeout for each answer of the store
      */
     public EntrySkip(ConfigurationStore store, GroupId group, Duration timeout) {
+        this.environment = Environment.ofHolder(store);
         this.store = store;
         this.group = group;
         this.timeout = timeout;
@@ -103,7 +105,7 @@ public final class EntrySkip {
                 base.inSync(),
                 base.minInSync(),
                 Math.max(base.featureLevel(), FeatureLevels.SKIPPED_ENTRIES),
-                UUID.randomUUID(),
+                environment.randomUuid(),
                 Configuration.SKIPPED_ENTRY + " at index " + index + " of epoch " + epoch + ", by an operator",
                 base.leaseNanos(),
                 base.removed(),
@@ -126,7 +128,7 @@ public final class EntrySkip {
 
     private <T> T answer(CompletableFuture<T> asked) throws IOException {
         try {
-            return asked.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+            return environment.get(asked, TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             throw new IOException(
                     "the configuration store did not answer: " + Objects.requireNonNullElse(e.getCause(), e), e);

@@ -7,16 +7,16 @@ import dev.handover.ReplicaId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.VersionedConfiguration;
-import dev.handover.io.internal.Addresses;
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.FeatureLevels;
 import dev.handover.replication.protocol.RebuildAdvice;
 import dev.handover.replication.protocol.SpareSetting;
 import dev.handover.replication.recovery.FirstEpoch.Missing;
+import dev.handover.replication.recovery.internal.PortProbe;
 import dev.handover.replication.storage.OfflineLog;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The store is changed first, then the directory. If the process ends between the two, repeat the call.
  */
 public final class ForcedRecovery implements Closeable {
+    private final Environment environment;
     private final OfflineLog log;
     /** The copies that were named and are in the in-sync set, if one of them alone may lack committed entries. */
     private final Set<ReplicaId> inSyncCopies = new TreeSet<>();
@@ -54,7 +55,7 @@ public final class ForcedRecovery implements Closeable {
     private final boolean restored;
     private final boolean begun;
     private final boolean done;
-    private final Instant now = Instant.now();
+    private final Instant now;
     /** The highest epoch in the store and in all copies that were named. */
     private long knownEpoch;
 
@@ -67,6 +68,8 @@ public final class ForcedRecovery implements Closeable {
             @Nullable VersionedConfiguration found,
             boolean storeWasLost,
             boolean restored) {
+        environment = Environment.of(log.directory());
+        now = environment.now();
         this.log = log;
         this.store = store;
         this.timeout = timeout;
@@ -139,7 +142,7 @@ public final class ForcedRecovery implements Closeable {
             if (planned.done) {
                 return planned;
             }
-            checkNobodyListens(others, members(store, timeout), timeout);
+            checkNobodyListens(planned.environment, others, members(planned.environment, store, timeout), timeout);
             for (Path copy : copies) {
                 planned.compareWith(copy);
             }
@@ -153,6 +156,7 @@ public final class ForcedRecovery implements Closeable {
     private static ForcedRecovery plan(
             OfflineLog log, ConfigurationStore store, boolean storeWasLost, boolean restored, Duration timeout)
             throws IOException, RecoveryRefusedException {
+        Environment environment = Environment.of(log.directory());
         GroupId group = log.group();
         if (log.lineage() == null || log.lastIndex() == 0) {
             throw new RecoveryRefusedException("the log of group " + group + " in " + log.directory()
@@ -164,13 +168,13 @@ public final class ForcedRecovery implements Closeable {
                     + log.directory() + " was received, but is not installed yet;"
                     + " start this node once, stop it, and try again. Nothing was changed");
         }
-        VersionedConfiguration found =
-                answer(store.read(group), timeout, "read the configuration").orElse(null);
+        VersionedConfiguration found = answer(environment, store.read(group), timeout, "read the configuration")
+                .orElse(null);
         ForcedRecovery planned = new ForcedRecovery(log, store, timeout, found, storeWasLost, restored);
         planned.knownEpoch = Math.max(
                 log.highestEpoch(),
                 found == null
-                        ? RemovalNote.epoch(store, group, timeout)
+                        ? RemovalNote.epoch(environment, store, group, timeout)
                         : found.configuration().epoch());
         planned.otherSiteMayHaveLed = storeWasLost && hasGivenWay(log.directory());
         if (!planned.begun && !planned.done) {
@@ -178,7 +182,7 @@ public final class ForcedRecovery implements Closeable {
         }
         if (!planned.done) {
             checkNobodyRuns(
-                    members(store, timeout),
+                    members(environment, store, timeout),
                     group,
                     "If it can serve, no forced recovery is needed. Otherwise stop it (a killed node stays announced"
                             + " for some seconds) and compare its log with 'ha-admin log verify': the longest copy"
@@ -323,19 +327,20 @@ public final class ForcedRecovery implements Closeable {
      * Refuses if a process listens at one of the addresses, unless it is announced there: such a node reaches the
      * store, and its announcement shows whether it has the group. It can be a voter without groups.
      */
-    static void checkNobodyListens(List<InetSocketAddress> others, List<Member> members, Duration timeout)
+    static void checkNobodyListens(
+            Environment environment, List<InetSocketAddress> others, List<Member> members, Duration timeout)
             throws RecoveryRefusedException {
         for (InetSocketAddress other : others) {
             if (!FormerLeader.isAnnounced(other.getHostString() + ":" + other.getPort(), members)) {
-                checkNobodyListens(other, timeout);
+                checkNobodyListens(PortProbe.of(environment), other, timeout);
             }
         }
     }
 
-    private static void checkNobodyListens(InetSocketAddress other, Duration timeout) throws RecoveryRefusedException {
-        try (Socket socket = new Socket()) {
-            socket.connect(Addresses.resolved(other), (int)
-                    Math.min(TimeUnit.MILLISECONDS.convert(timeout), Integer.MAX_VALUE));
+    private static void checkNobodyListens(PortProbe probe, InetSocketAddress other, Duration timeout)
+            throws RecoveryRefusedException {
+        try {
+            probe.connect(other, (int) Math.min(TimeUnit.MILLISECONDS.convert(timeout), Integer.MAX_VALUE));
         } catch (IOException e) {
             return; // no process listens there, as required
         }
@@ -344,19 +349,21 @@ public final class ForcedRecovery implements Closeable {
                 + " it first");
     }
 
-    static List<Member> members(ConfigurationStore store, Duration timeout) throws RecoveryRefusedException {
+    static List<Member> members(Environment environment, ConfigurationStore store, Duration timeout)
+            throws RecoveryRefusedException {
         CompletableFuture<List<Member>> first = new CompletableFuture<>();
         Registration watch = store.membership().watch(first::complete);
         try {
-            return answer(first, timeout, "return the running nodes");
+            return answer(environment, first, timeout, "return the running nodes");
         } finally {
             watch.close();
         }
     }
 
-    static <T> T answer(CompletableFuture<T> future, Duration timeout, String what) throws RecoveryRefusedException {
+    static <T> T answer(Environment environment, CompletableFuture<T> future, Duration timeout, String what)
+            throws RecoveryRefusedException {
         try {
-            return future.get(TimeUnit.MILLISECONDS.convert(timeout), TimeUnit.MILLISECONDS);
+            return environment.get(future, TimeUnit.MILLISECONDS.convert(timeout), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw new RecoveryRefusedException("the configuration store could not " + what + ": "
                     + Objects.requireNonNullElse(e.getCause(), e) + ". Bring it back first; nothing was changed");
@@ -454,20 +461,20 @@ public final class ForcedRecovery implements Closeable {
     private Configuration store() throws IOException, RecoveryRefusedException {
         Configuration base = found == null ? null : found.configuration();
         Configuration next = new Configuration(
-                SpareSetting.lineageAfter(log.lineage(), UUID.randomUUID()),
+                SpareSetting.lineageAfter(log.lineage(), environment.randomUuid()),
                 firstEpoch().epoch(),
                 log.replica(),
                 List.of(log.replica()),
                 base == null ? 1 : base.minInSync(),
                 base == null ? FeatureLevels.NEWEST : Math.max(base.featureLevel(), FeatureLevels.BARRIER_REASON),
-                UUID.randomUUID(),
+                environment.randomUuid(),
                 Configuration.FORCED_RECOVERY + ": " + loss(),
                 base == null ? 0 : base.leaseNanos());
         int version = found == null || restored ? ConfigurationStore.NOT_EXISTING : found.version();
         if (found != null && restored) { // boot records can only be removed together with the configuration
-            GroupRemoval.remove(store, group(), found.version(), timeout);
+            GroupRemoval.remove(environment, store, group(), found.version(), timeout);
         }
-        return NewHistory.replace(store, group(), version, next, timeout);
+        return NewHistory.replace(environment, store, group(), version, next, timeout);
     }
 
     @Override

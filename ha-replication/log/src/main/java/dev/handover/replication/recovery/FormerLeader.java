@@ -1,10 +1,11 @@
 package dev.handover.replication.recovery;
 
 import dev.handover.coordination.Member;
+import dev.handover.internal.Environment;
+import dev.handover.replication.recovery.internal.PortProbe;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,17 +31,23 @@ final class FormerLeader {
      * @throws RecoveryRefusedException if a process listens at the address
      */
     static Optional<String> look(
-            @Nullable CommittedPosition noted, List<Member> members, List<InetSocketAddress> stopped, Duration timeout)
+            Environment environment,
+            @Nullable CommittedPosition noted,
+            List<Member> members,
+            List<InetSocketAddress> stopped,
+            Duration timeout)
             throws RecoveryRefusedException {
         String address = noted == null ? "" : noted.address();
         int colon = address.lastIndexOf(':');
         if (noted == null || colon < 1 || isAnnounced(address, members) || isAmong(address, stopped)) {
             return Optional.empty();
         }
-        try (Socket socket = new Socket()) {
-            socket.connect(
-                    new InetSocketAddress(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1))),
-                    (int) Math.min(TimeUnit.MILLISECONDS.convert(timeout), LONGEST_MILLIS));
+        try {
+            PortProbe.of(environment)
+                    .connect(
+                            InetSocketAddress.createUnresolved(
+                                    address.substring(0, colon), Integer.parseInt(address.substring(colon + 1))),
+                            (int) Math.min(TimeUnit.MILLISECONDS.convert(timeout), LONGEST_MILLIS));
         } catch (ConnectException e) {
             return Optional.empty(); // the host has refused the connection, so no process listens there
         } catch (IOException | IllegalArgumentException e) {

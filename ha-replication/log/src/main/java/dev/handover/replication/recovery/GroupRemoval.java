@@ -4,6 +4,7 @@ import dev.handover.GroupId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.VersionedConfiguration;
+import dev.handover.internal.Environment;
 import dev.handover.replication.recovery.FirstEpoch.Missing;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -28,12 +29,13 @@ import org.jspecify.annotations.Nullable;
  * with it.
  */
 public final class GroupRemoval {
+    private final Environment environment;
     private final GroupId group;
     private final ConfigurationStore store;
     private final Duration timeout;
     private final @Nullable VersionedConfiguration found;
     private final long knownEpoch;
-    private final Instant now = Instant.now();
+    private final Instant now;
     private boolean otherSiteWasLost;
 
     private GroupRemoval(
@@ -42,6 +44,8 @@ public final class GroupRemoval {
             Duration timeout,
             @Nullable VersionedConfiguration found,
             long knownEpoch) {
+        environment = Environment.ofHolder(store);
+        now = environment.now();
         this.group = group;
         this.store = store;
         this.timeout = timeout;
@@ -61,8 +65,9 @@ public final class GroupRemoval {
     public static GroupRemoval plan(
             GroupId group, ConfigurationStore store, List<InetSocketAddress> others, Duration timeout)
             throws RecoveryRefusedException {
-        List<Member> members = ForcedRecovery.members(store, timeout);
-        ForcedRecovery.checkNobodyListens(others, members, timeout);
+        Environment environment = Environment.ofHolder(store);
+        List<Member> members = ForcedRecovery.members(environment, store, timeout);
+        ForcedRecovery.checkNobodyListens(environment, others, members, timeout);
         for (Member member : members) {
             if (member.logs().containsKey(group)) {
                 throw new RecoveryRefusedException(
@@ -72,10 +77,11 @@ public final class GroupRemoval {
                                 + " was changed");
             }
         }
-        VersionedConfiguration found = ForcedRecovery.answer(store.read(group), timeout, "read the configuration")
+        VersionedConfiguration found = ForcedRecovery.answer(
+                        environment, store.read(group), timeout, "read the configuration")
                 .orElse(null);
         long knownEpoch = found == null
-                ? RemovalNote.epoch(store, group, timeout)
+                ? RemovalNote.epoch(environment, store, group, timeout)
                 : found.configuration().epoch();
         return new GroupRemoval(group, store, timeout, found, knownEpoch);
     }
@@ -125,8 +131,10 @@ public final class GroupRemoval {
             throw new RecoveryRefusedException(
                     "'" + confirmation + "' is not the group's name, " + group + "; nothing was changed");
         }
-        RemovalNote.write(store, group, firstEpoch().epoch(), timeout); // first, so that no group begins without it
-        return remove(store, group, found == null ? ConfigurationStore.NOT_EXISTING : found.version(), timeout);
+        // first, so that no group begins without the note
+        RemovalNote.write(environment, store, group, firstEpoch().epoch(), timeout);
+        return remove(
+                environment, store, group, found == null ? ConfigurationStore.NOT_EXISTING : found.version(), timeout);
     }
 
     /**
@@ -146,11 +154,12 @@ public final class GroupRemoval {
         return RemovalNote.epoch(store, group).thenApply(noted -> Math.max(1, noted));
     }
 
-    static List<String> remove(ConfigurationStore store, GroupId group, int expectedVersion, Duration timeout)
+    static List<String> remove(
+            Environment environment, ConfigurationStore store, GroupId group, int expectedVersion, Duration timeout)
             throws IOException {
         CompletableFuture<List<String>> removed = store.forget(group, expectedVersion);
         try {
-            return removed.get(TimeUnit.MILLISECONDS.convert(timeout), TimeUnit.MILLISECONDS);
+            return environment.get(removed, TimeUnit.MILLISECONDS.convert(timeout), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
             throw new IOException("group " + group + " was not removed: " + cause.getMessage(), cause);

@@ -4,6 +4,7 @@ import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.StoreDescription;
+import dev.handover.internal.Environment;
 import java.util.List;
 import java.util.UUID;
 
@@ -32,19 +33,19 @@ public final class MovedGroup {
     }
 
     /** Returns what remains in the old store. */
-    static Configuration mark(Configuration source, StoreDescription target) {
+    static Configuration mark(Environment environment, Configuration source, StoreDescription target) {
         return with(
                 source,
                 source.epoch() + 1,
                 ELSEWHERE,
                 List.of(ELSEWHERE),
-                UUID.randomUUID(),
+                environment.randomUuid(),
                 REASON + target.name() + " (" + target.option() + ")");
     }
 
     /** Returns what the new store gets. Its epoch is above that of the mark, which a replica may have seen. */
-    static Configuration copy(Configuration source) {
-        UUID nonce = new UUID(COPY, UUID.randomUUID().getLeastSignificantBits());
+    static Configuration copy(Environment environment, Configuration source) {
+        UUID nonce = new UUID(COPY, environment.randomUuid().getLeastSignificantBits());
         return with(source, source.epoch() + 2, source.leader(), source.inSync(), nonce, source.reason());
     }
 

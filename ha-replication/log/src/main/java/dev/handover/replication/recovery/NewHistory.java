@@ -7,12 +7,12 @@ import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.VersionedConfiguration;
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.FeatureLevels;
 import dev.handover.replication.recovery.FirstEpoch.Missing;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Blocks. Not thread-safe.
  */
 public final class NewHistory {
+    private final Environment environment;
     private final GroupId group;
     private final ConfigurationStore store;
     private final List<InetSocketAddress> others;
@@ -46,6 +47,7 @@ public final class NewHistory {
             @Nullable VersionedConfiguration found,
             @Nullable CommittedPosition committed)
             throws RecoveryRefusedException {
+        this.environment = Environment.ofHolder(store);
         this.group = group;
         this.store = store;
         this.others = List.copyOf(others);
@@ -84,22 +86,25 @@ public final class NewHistory {
             List<InetSocketAddress> stopped,
             Duration timeout)
             throws RecoveryRefusedException {
-        VersionedConfiguration found = ForcedRecovery.answer(store.read(group), timeout, "read the configuration")
+        Environment environment = Environment.ofHolder(store);
+        VersionedConfiguration found = ForcedRecovery.answer(
+                        environment, store.read(group), timeout, "read the configuration")
                 .orElse(null);
         CommittedPosition committed = ForcedRecovery.answer(
-                        CommittedPosition.read(store, group), timeout, "tell what was committed")
+                        environment, CommittedPosition.read(store, group), timeout, "tell what was committed")
                 .orElse(null);
         return new NewHistory(group, store, others, stopped, timeout, found, committed);
     }
 
     private @Nullable String lookForLeader() throws RecoveryRefusedException {
-        return FormerLeader.look(committed, ForcedRecovery.members(store, timeout), stopped, timeout)
+        return FormerLeader.look(
+                        environment, committed, ForcedRecovery.members(environment, store, timeout), stopped, timeout)
                 .orElse(null);
     }
 
     private void checkNothingRuns() throws RecoveryRefusedException {
-        List<Member> members = ForcedRecovery.members(store, timeout);
-        ForcedRecovery.checkNobodyListens(others, members, timeout);
+        List<Member> members = ForcedRecovery.members(environment, store, timeout);
+        ForcedRecovery.checkNobodyListens(environment, others, members, timeout);
         ForcedRecovery.checkNobodyRuns(
                 members,
                 group,
@@ -133,9 +138,9 @@ public final class NewHistory {
         long stored = found == null ? 0 : found.configuration().epoch();
         long known = Math.max(
                 Math.max(archivedEpoch, committed == null ? 0 : committed.configurationEpoch()),
-                found == null ? RemovalNote.epoch(store, group, timeout) : stored);
+                found == null ? RemovalNote.epoch(environment, store, group, timeout) : stored);
         Missing missing = otherSiteWasLost ? Missing.TURNS : stored < known ? Missing.EPOCHS : Missing.NOTHING;
-        return FirstEpoch.after(known, missing, Instant.now());
+        return FirstEpoch.after(known, missing, environment.now());
     }
 
     /**
@@ -167,17 +172,28 @@ public final class NewHistory {
                 Math.max(
                         Math.max(featureLevel, FeatureLevels.BARRIER_REASON),
                         before == null ? 1 : before.featureLevel()),
-                UUID.randomUUID(),
+                environment.randomUuid(),
                 Configuration.FORCED_RECOVERY + ": " + loss,
                 before == null ? 0 : before.leaseNanos());
-        return replace(store, group, found == null ? ConfigurationStore.NOT_EXISTING : found.version(), next, timeout);
+        return replace(
+                environment,
+                store,
+                group,
+                found == null ? ConfigurationStore.NOT_EXISTING : found.version(),
+                next,
+                timeout);
     }
 
     /** Stores a configuration in place of the one with this version. */
     static Configuration replace(
-            ConfigurationStore store, GroupId group, int expectedVersion, Configuration next, Duration timeout)
+            Environment environment,
+            ConfigurationStore store,
+            GroupId group,
+            int expectedVersion,
+            Configuration next,
+            Duration timeout)
             throws IOException, RecoveryRefusedException {
-        CasOutcome outcome = outcome(store.compareAndSet(group, expectedVersion, next), timeout);
+        CasOutcome outcome = outcome(environment, store.compareAndSet(group, expectedVersion, next), timeout);
         if (outcome instanceof CasOutcome.Applied) {
             return next;
         }
@@ -195,9 +211,10 @@ public final class NewHistory {
                         + " Repeat the command; it then completes the recovery");
     }
 
-    private static CasOutcome outcome(CompletableFuture<CasOutcome> asked, Duration timeout) throws IOException {
+    private static CasOutcome outcome(Environment environment, CompletableFuture<CasOutcome> asked, Duration timeout)
+            throws IOException {
         try {
-            return asked.get(TimeUnit.MILLISECONDS.convert(timeout), TimeUnit.MILLISECONDS);
+            return environment.get(asked, TimeUnit.MILLISECONDS.convert(timeout), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw new IOException("the configuration store refused the new configuration: " + e.getCause(), e);
         } catch (TimeoutException e) {

@@ -5,10 +5,10 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
+import dev.handover.internal.Environment;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
@@ -51,12 +51,13 @@ final class RemovalNote {
     }
 
     /** Returns the noted epoch; 0 if there is none. Blocks. */
-    static long epoch(ConfigurationStore store, GroupId group, Duration timeout) throws RecoveryRefusedException {
-        return ForcedRecovery.answer(epoch(store, group), timeout, "tell whether the group was removed");
+    static long epoch(Environment environment, ConfigurationStore store, GroupId group, Duration timeout)
+            throws RecoveryRefusedException {
+        return ForcedRecovery.answer(environment, epoch(store, group), timeout, "tell whether the group was removed");
     }
 
     /** Stores the record, unless the store keeps none. Blocks. */
-    static void write(ConfigurationStore store, GroupId group, long epoch, Duration timeout)
+    static void write(Environment environment, ConfigurationStore store, GroupId group, long epoch, Duration timeout)
             throws IOException, RecoveryRefusedException {
         RecordStore records;
         try {
@@ -64,13 +65,14 @@ final class RemovalNote {
         } catch (UnsupportedOperationException e) {
             return; // such a store cannot return the record, either
         }
-        int version = ForcedRecovery.answer(read(store, group), timeout, "tell whether the group was removed")
+        int version = ForcedRecovery.answer(
+                        environment, read(store, group), timeout, "tell whether the group was removed")
                 .map(VersionedRecord::version)
                 .orElse(RecordStore.NOT_EXISTING);
         byte[] content =
-                ("format=1\nat=" + Instant.now() + "\nepoch=" + epoch + "\n").getBytes(StandardCharsets.US_ASCII);
+                ("format=1\nat=" + environment.now() + "\nepoch=" + epoch + "\n").getBytes(StandardCharsets.US_ASCII);
         RecordOutcome outcome = ForcedRecovery.answer(
-                records.compareAndSet(name(group), version, content), timeout, "note the removal");
+                environment, records.compareAndSet(name(group), version, content), timeout, "note the removal");
         if (!(outcome instanceof RecordOutcome.Applied)) {
             throw new IOException("the configuration store has not confirmed the note of the removal, so group " + group
                     + " was not removed. Repeat the command");

@@ -11,6 +11,7 @@ import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.coordination.VersionedRecord;
+import dev.handover.internal.Environment;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * told so.
  */
 public final class StoreCopy {
+    private final Environment environment;
     private final ConfigurationStore from;
     private final ConfigurationStore to;
     private final Duration timeout;
@@ -57,6 +59,7 @@ public final class StoreCopy {
     public record Result(List<GroupId> groups, int records) {}
 
     private StoreCopy(ConfigurationStore from, ConfigurationStore to, Duration timeout) {
+        this.environment = Environment.ofHolder(from instanceof Environment.Holder ? from : to);
         this.from = from;
         this.to = to;
         this.timeout = timeout;
@@ -139,7 +142,7 @@ public final class StoreCopy {
                 ? ". The copy is not complete: start no node, and repeat the command"
                 : ". Bring the store back first; nothing was changed";
         try {
-            return future.get(TimeUnit.MILLISECONDS.convert(timeout), TimeUnit.MILLISECONDS);
+            return environment.get(future, TimeUnit.MILLISECONDS.convert(timeout), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
             throw new IOException(name(store) + " could not " + what + ": " + cause.getMessage() + remedy, cause);
@@ -187,11 +190,12 @@ public final class StoreCopy {
                     to,
                     one.getKey(),
                     target.get(one.getKey()),
-                    MovedGroup.copy(one.getValue().configuration()));
+                    MovedGroup.copy(environment, one.getValue().configuration()));
         }
         for (Map.Entry<GroupId, VersionedConfiguration> one : target.entrySet()) {
             if (!moved.contains(one.getKey()) && !present.containsKey(one.getKey())) { // removed since it was moved
-                GroupRemoval.remove(to, one.getKey(), one.getValue().version(), timeout);
+                GroupRemoval.remove(
+                        environment, to, one.getKey(), one.getValue().version(), timeout);
             }
         }
         for (Map.Entry<GroupId, VersionedConfiguration> one : present.entrySet()) {
@@ -199,7 +203,7 @@ public final class StoreCopy {
                     from,
                     one.getKey(),
                     one.getValue(),
-                    MovedGroup.mark(one.getValue().configuration(), to.description()));
+                    MovedGroup.mark(environment, one.getValue().configuration(), to.description()));
         }
         return new Result(List.copyOf(present.keySet()), records);
     }
