@@ -1,5 +1,6 @@
 package dev.handover.evidence;
 
+import dev.handover.internal.Environment;
 import dev.handover.io.ProcessLock;
 import dev.handover.io.WholeFile;
 import java.io.IOException;
@@ -72,17 +73,18 @@ public final class RecordFile {
      * Acquires the lock. Waits up to 5 s, because the previous instance or another one of the same name may be writing.
      */
     private static ProcessLock lock(Path directory, String name) throws IOException {
-        long deadline = System.nanoTime() + LOCK_NANOS;
+        Environment environment = Environment.of(directory);
+        long deadline = environment.nanoTime() + LOCK_NANOS;
         while (true) {
             ProcessLock lock = ProcessLock.tryAcquire(directory, name);
             if (lock != null) {
                 return lock;
-            } else if (System.nanoTime() - deadline > 0) {
+            } else if (environment.nanoTime() - deadline > 0) {
                 throw new IOException("another process has locked " + directory.resolve(name) + " for "
                         + TimeUnit.NANOSECONDS.toSeconds(LOCK_NANOS) + " s; give each instance a directory of its own");
             }
             try {
-                Thread.sleep(AGAIN_MILLIS);
+                environment.sleep(TimeUnit.MILLISECONDS.toNanos(AGAIN_MILLIS));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IOException("interrupted while another process writes " + directory.resolve(name), e);

@@ -1,8 +1,11 @@
 package dev.handover.continuity;
 
 import dev.handover.continuity.ActionReport.Outcome;
+import dev.handover.internal.Environment;
+import dev.handover.internal.ManagedThread;
 import dev.handover.logging.Loggers;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -14,17 +17,16 @@ final class ActionCall {
     static final Duration LIMIT = Duration.ofMinutes(1);
 
     private static final Logger LOG = Loggers.of(ActionCall.class);
-    private static final long LOOK_MILLIS = 20;
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final ActionRun run;
-    private final Thread thread;
+    private final ManagedThread thread;
     private volatile @Nullable Throwable failure;
 
-    ActionCall(ActionRun run, TroubleAction action, Trouble trouble) {
+    ActionCall(Environment environment, ActionRun run, TroubleAction action, Trouble trouble) {
+
         this.run = run;
-        thread = new Thread(
-                () -> call(action, trouble), "handover-" + run.report().node() + "-action");
-        thread.setDaemon(true);
+        thread = environment.newThread("handover-" + run.report().node() + "-action", () -> call(action, trouble));
     }
 
     private void call(TroubleAction action, Trouble trouble) {
@@ -49,7 +51,7 @@ final class ActionCall {
         long begun = nanos.getAsLong();
         thread.start();
         try {
-            for (thread.join(LOOK_MILLIS); thread.isAlive(); thread.join(LOOK_MILLIS)) {
+            while (!thread.join(LOOK_NANOS)) {
                 if (isStopped.getAsBoolean()) {
                     return run.ended(Outcome.STOPPED, "automatic actions were stopped", millis.getAsLong());
                 } else if (nanos.getAsLong() - begun > LIMIT.toNanos()) {

@@ -2,6 +2,7 @@ package dev.handover.continuity;
 
 import dev.handover.NodeId;
 import dev.handover.coordination.RecordStore;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.util.List;
@@ -14,14 +15,16 @@ import org.slf4j.Logger;
 final class ActionStore {
     private static final Logger LOG = Loggers.of(ActionStore.class);
 
+    private final Environment environment;
     private final NodeId self;
     private final EvidenceScope scope;
     private final DrillStore store;
 
-    ActionStore(NodeId self, RecordStore records, EvidenceScope scope) {
+    ActionStore(Environment environment, NodeId self, RecordStore records, EvidenceScope scope) {
+        this.environment = environment;
         this.self = self;
         this.scope = scope;
-        store = new DrillStore(records, scope.key());
+        store = new DrillStore(environment, records, scope.key());
     }
 
     /** Returns whether a person has stopped automatic actions. Asks the store. */
@@ -45,7 +48,8 @@ final class ActionStore {
 
     /** Records the end of a run, so that the next one may begin. */
     void end(ActionRun ended) throws IOException, InterruptedException {
-        Map<String, @Nullable Object> fields = DrillLog.event("action ended", null, self);
+        Map<String, @Nullable Object> fields =
+                DrillLog.event("action ended", null, self, environment.currentTimeMillis());
         fields.putAll(ended.fields());
         fields.put("kind", "action");
         fields.put(EvidenceScope.CLUSTER, scope.cluster());

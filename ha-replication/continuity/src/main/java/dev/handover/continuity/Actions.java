@@ -4,6 +4,8 @@ import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.continuity.ActionReport.Outcome;
 import dev.handover.coordination.RecordStore;
+import dev.handover.internal.Environment;
+import dev.handover.internal.ManagedThread;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -33,8 +35,8 @@ final class Actions implements AutoCloseable {
     private static final Logger LOG = Loggers.of(Actions.class);
     private static final int MAX_ACTIONS = 50;
     private static final int MAX_NAME = 100;
-    private static final long LOOK_MILLIS = 500;
-    private static final long CLOSE_MILLIS = 1000;
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Time in which only the node that has seen a trouble acts. */
     private static final Duration OBSERVER_FIRST = Duration.ofSeconds(5);
     /** A run that another node has not ended within this time is given up. */
@@ -65,6 +67,7 @@ final class Actions implements AutoCloseable {
         }
     }
 
+    private final Environment environment;
     private final NodeId self;
     private final RecordStore records;
     private final ActionStore store;
@@ -72,7 +75,7 @@ final class Actions implements AutoCloseable {
     private final SharedRecord<ActionLedger> ledger;
     private final List<Registered> registered = new CopyOnWriteArrayList<>();
     // Guarded by this:
-    private @Nullable Thread thread;
+    private @Nullable ManagedThread thread;
     private boolean closed;
     // Used only by the thread:
     /** Since when a run is due, or another node's run has not ended, by the monotonic clock. */
@@ -85,21 +88,23 @@ final class Actions implements AutoCloseable {
     private final Map<Registered, ActionCall> lastCalls = new HashMap<>();
     private List<String> blocked = List.of();
     private String problem = "";
+    private long nextLookNanos;
 
-    Actions(NodeId self, RecordStore records, EvidenceScope scope, Sources sources) {
+    Actions(Environment environment, NodeId self, RecordStore records, EvidenceScope scope, Sources sources) {
+        this.environment = environment;
         this.self = self;
         this.records = records;
         this.sources = sources;
-        store = new ActionStore(self, records, scope);
-        ledger = new SharedRecord<>(self, ActionLedger.RECORD, ActionLedger.STORED, () -> {});
+        store = new ActionStore(environment, self, records, scope);
+        ledger = new SharedRecord<>(environment, self, ActionLedger.RECORD, ActionLedger.STORED, () -> {});
     }
 
     /** Adds an action, and starts the thread if it is the first one. */
     synchronized Registration add(Trouble.Kind kind, String name, boolean tells, TroubleAction action) {
         Registration registration = addWithoutThread(kind, name, tells, action);
         if (thread == null) {
-            thread = new Thread(this::work, "handover-" + self + "-actions");
-            thread.setDaemon(true);
+            nextLookNanos = environment.nanoTime() + LOOK_NANOS;
+            thread = environment.newLoop("handover-" + self + "-actions", this::turn);
             thread.start();
         }
         return registration;
@@ -142,23 +147,34 @@ final class Actions implements AutoCloseable {
         return Instant.ofEpochMilli(sources.millis.getAsLong());
     }
 
-    private void work() {
+    private long turn() {
+        if (!isClosed() && environment.nanoTime() - nextLookNanos >= 0) {
+            lookOrWarn();
+            nextLookNanos = environment.nanoTime() + LOOK_NANOS;
+        }
+        if (!isClosed()) {
+            return Math.max(0, nextLookNanos - environment.nanoTime());
+        }
+        Thread.interrupted(); // the interrupt of close() must not abort the last write
+        recordLastEnd();
+        return ManagedThread.END;
+    }
+
+    private synchronized boolean isClosed() {
+        return closed;
+    }
+
+    private void lookOrWarn() {
         try {
-            while (true) {
-                Thread.sleep(LOOK_MILLIS);
-                try {
-                    look();
-                    problem = "";
-                } catch (IOException | RuntimeException e) {
-                    if (!e.toString().equals(problem)) {
-                        LOG.warn("[{}] the application's actions wait: {}", self, e.toString());
-                    }
-                    problem = e.toString();
-                }
+            look();
+            problem = "";
+        } catch (IOException | RuntimeException e) {
+            if (!e.toString().equals(problem)) {
+                LOG.warn("[{}] the application's actions wait: {}", self, e.toString());
             }
+            problem = e.toString();
         } catch (InterruptedException e) {
             LOG.debug("[{}] runs no more actions, because it is closed", self);
-            recordLastEnd();
         }
     }
 
@@ -204,7 +220,8 @@ final class Actions implements AutoCloseable {
         seenNanos = seen;
         if (!own.isEmpty()) {
             Due first = own.get(0);
-            ActionRun run = new ActionRun(UUID.randomUUID().toString(), first.run.report(), 0, first.run.counts());
+            ActionRun run =
+                    new ActionRun(environment.randomUuid().toString(), first.run.report(), 0, first.run.counts());
             run(new Due(first.registered, first.trouble, run), incidents);
         }
     }
@@ -258,7 +275,7 @@ final class Actions implements AutoCloseable {
         doubtful = null;
         if (stored.running().filter(each -> each.id().equals(run.id())).isPresent()) {
             LOG.info("[{}] runs the action {}", self, run.report().title());
-            ActionCall call = new ActionCall(run, due.registered.action, due.trouble);
+            ActionCall call = new ActionCall(environment, run, due.registered.action, due.trouble);
             lastCalls.put(due.registered, call);
             try {
                 unrecorded = call.await(sources.isStopped, sources.millis, sources.nanos);
@@ -280,16 +297,19 @@ final class Actions implements AutoCloseable {
     /** Interrupts a running action, and waits up to a second until that is recorded. */
     @Override
     public void close() {
-        Thread running;
+        ManagedThread running;
         synchronized (this) {
-            closed = true;
             running = thread;
+            if (running != null && !closed) {
+                running.interrupt();
+                running.wake();
+            }
+            closed = true;
         }
         ledger.close();
         if (running != null) {
-            running.interrupt();
             try {
-                running.join(CLOSE_MILLIS);
+                running.join(CLOSE_NANOS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

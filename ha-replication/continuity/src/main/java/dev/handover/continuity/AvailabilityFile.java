@@ -3,6 +3,7 @@ package dev.handover.continuity;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.evidence.FlatJson;
+import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.io.WholeFile;
 import dev.handover.logging.Loggers;
@@ -34,22 +35,22 @@ final class AvailabilityFile {
 
     private static final long MAX_BYTES = 16 << 20;
 
-    private static final long CLOSE_MILLIS = 2000;
-
+    private final Environment environment;
     private final NodeId self;
     private final Path directory;
-    /** Held while the file is written, so that there is one write at a time. */
-    private final Object writer = new Object();
+    private final BackgroundWriter writer;
     // Guarded by this:
     private final Map<String, String> lines = new LinkedHashMap<>();
     private boolean isRead;
-    private long savedNanos = System.nanoTime();
+    private long savedNanos;
     private long savedInterruptions;
-    private boolean saving;
 
-    AvailabilityFile(NodeId self, Path directory) {
+    AvailabilityFile(Environment environment, NodeId self, Path directory) {
+        this.environment = environment;
         this.self = self;
         this.directory = directory;
+        writer = new BackgroundWriter(environment, "handover-" + self + "-availability");
+        savedNanos = environment.nanoTime();
     }
 
     /** Returns a meter that continues the saved measurement of the group. */
@@ -111,62 +112,52 @@ final class AvailabilityFile {
         }
     }
 
-    /**
-     * Saves the file if it is time to. That happens on a separate thread, because a disk that hangs must not stop the
-     * measurement.
-     */
+    /** Saves the file if it is time to, without waiting for the disk. */
     void saveSometimes(Map<GroupId, GroupReads> groups) {
         long interruptions = groups.values().stream()
                 .mapToLong(GroupReads::interruptedMillis)
                 .sum();
         synchronized (this) {
-            long since = System.nanoTime() - savedNanos;
+            long since = environment.nanoTime() - savedNanos;
             boolean isDue =
                     since > EVERY_NANOS || since > AFTER_INTERRUPTION_NANOS && interruptions != savedInterruptions;
-            if (!isDue || saving) {
+            if (!isDue) {
                 return;
             }
-            saving = true;
-            savedInterruptions = interruptions;
         }
         groups.forEach(this::measured);
-        save();
+        if (writer.tryStart(this::write)) {
+            synchronized (this) {
+                savedNanos = environment.nanoTime();
+                savedInterruptions = interruptions;
+            }
+        }
     }
 
-    /** Saves what was measured, if there is anything. Waits at most two seconds for the disk. */
+    /** Saves what was measured, if there is anything. Waits at most four seconds for the disk. */
     void close(Map<GroupId, GroupReads> groups) {
         groups.forEach(this::measured);
-        try {
-            save().join(CLOSE_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (hasLines()) {
+            writer.finish(this::write);
         }
     }
 
-    private Thread save() {
-        Thread thread = new Thread(this::write, "handover-" + self + "-availability");
-        thread.setDaemon(true);
-        thread.start();
-        return thread;
+    private synchronized boolean hasLines() {
+        return !lines.isEmpty();
     }
 
     private void write() {
-        synchronized (writer) {
-            StringBuilder text = new StringBuilder(FORMAT).append('\n');
-            synchronized (this) {
-                savedNanos = System.nanoTime();
-                lines.values().forEach(line -> text.append(line).append('\n'));
+        StringBuilder text = new StringBuilder(FORMAT).append('\n');
+        synchronized (this) {
+            if (lines.isEmpty()) {
+                return;
             }
-            try {
-                if (text.length() > FORMAT.length() + 1) {
-                    WholeFile.replace(directory.resolve(NAME), text.toString().getBytes(StandardCharsets.UTF_8));
-                }
-            } catch (IOException e) {
-                LOG.warn("[{}] cannot keep how available the groups were: {}", self, IoErrors.reason(e));
-            }
-            synchronized (this) {
-                saving = false;
-            }
+            lines.values().forEach(line -> text.append(line).append('\n'));
+        }
+        try {
+            WholeFile.replace(directory.resolve(NAME), text.toString().getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            LOG.warn("[{}] cannot keep how available the groups were: {}", self, IoErrors.reason(e));
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.handover.continuity;
 
 import dev.handover.NodeId;
 import dev.handover.evidence.FlatJson;
+import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.io.WholeFile;
 import dev.handover.logging.Loggers;
@@ -13,8 +14,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -27,16 +26,17 @@ final class BudgetFile {
     private static final String FORMAT = "format=1";
     private static final String BUDGET = "budget";
     private static final long MAX_BYTES = 16 << 20;
-    private static final long CLOSE_MILLIS = 2000;
 
     private final NodeId self;
     private final Path directory;
     private final Path file;
-    private final Semaphore writing = new Semaphore(1);
+    private final BackgroundWriter writer;
 
-    BudgetFile(NodeId self, Path directory) {
+    BudgetFile(Environment environment, NodeId self, Path directory) {
+
         this.self = self;
         this.directory = directory;
+        writer = new BackgroundWriter(environment, "handover-" + self + "-budgets");
         file = directory.resolve("_budgets"); // no group has such a name
     }
 
@@ -69,32 +69,14 @@ final class BudgetFile {
         return all.subList(1, all.size());
     }
 
-    /**
-     * Saves the budgets on a separate thread, because a disk that hangs must not stop the measurement. Does nothing
-     * while an earlier write continues.
-     */
+    /** Saves the budgets without waiting for the disk. Does nothing while an earlier write continues. */
     void save(Collection<ErrorBudget> budgets) {
-        if (writing.tryAcquire()) {
-            begin(budgets);
-        }
+        writer.tryStart(() -> write(budgets));
     }
 
     /** Saves the budgets, and waits at most four seconds for the disk. */
     void close(Collection<ErrorBudget> budgets) {
-        try {
-            if (writing.tryAcquire(CLOSE_MILLIS, TimeUnit.MILLISECONDS)) {
-                begin(budgets).join(CLOSE_MILLIS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private Thread begin(Collection<ErrorBudget> budgets) {
-        Thread thread = new Thread(() -> write(budgets), "handover-" + self + "-budgets");
-        thread.setDaemon(true);
-        thread.start();
-        return thread;
+        writer.finish(() -> write(budgets));
     }
 
     private void write(Collection<ErrorBudget> budgets) {
@@ -111,8 +93,6 @@ final class BudgetFile {
             }
         } catch (IOException e) {
             LOG.warn("[{}] cannot save the error budgets in {}: {}", self, file, IoErrors.reason(e));
-        } finally {
-            writing.release();
         }
     }
 }

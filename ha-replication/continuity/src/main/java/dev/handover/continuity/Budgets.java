@@ -5,8 +5,8 @@ import dev.handover.Registration;
 import dev.handover.continuity.ErrorBudget.State;
 import dev.handover.coordination.RecordStore;
 import dev.handover.guard.Guard;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
-import dev.handover.timing.Timers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -35,15 +35,16 @@ final class Budgets implements AutoCloseable {
     private static final long LOOK_MILLIS = 1000;
     private static final int SAVE_MINUTES = 10;
 
+    private final Environment environment;
     private final NodeId self;
     private final BudgetFile file;
     /** Called when a budget has begun or ceased to burn. */
     private final Consumer<ErrorBudget> alarmChanged;
 
     private final List<ErrorBudget> budgets = new CopyOnWriteArrayList<>();
-    private final Soon share = new Soon(this::share);
+    private final Soon share;
     private final SharedRecord<Holds> holds;
-    private volatile LongSupplier wall = System::currentTimeMillis;
+    private volatile LongSupplier wall;
     private volatile Consumer<Boolean> holdChanged = held -> {};
     // Guarded by this:
     private Supplier<Optional<Boolean>> lastMinute = Optional::empty;
@@ -52,11 +53,14 @@ final class Budgets implements AutoCloseable {
     private long minute;
     private boolean closed;
 
-    Budgets(NodeId self, Path directory, Consumer<ErrorBudget> alarmChanged) {
+    Budgets(Environment environment, NodeId self, Path directory, Consumer<ErrorBudget> alarmChanged) {
+        this.environment = environment;
         this.self = self;
         this.alarmChanged = alarmChanged;
-        file = new BudgetFile(self, directory);
-        holds = new SharedRecord<>(self, Holds.RECORD, Holds.STORED, () -> share.in(0));
+        wall = environment::currentTimeMillis;
+        share = new Soon(environment, this::share);
+        file = new BudgetFile(environment, self, directory);
+        holds = new SharedRecord<>(environment, self, Holds.RECORD, Holds.STORED, () -> share.in(0));
     }
 
     /** Sets the wall clock. Call it before the first budget is added. */
@@ -81,10 +85,10 @@ final class Budgets implements AutoCloseable {
      * @param servedSince whether callers were served in time since a value of the monotonic clock; empty if unknown
      */
     synchronized void countMinutes(double percent, LongFunction<Optional<Boolean>> servedSince) {
-        long[] sinceNanos = {System.nanoTime()};
+        long[] sinceNanos = {environment.nanoTime()};
         lastMinute = () -> {
             long since = sinceNanos[0];
-            sinceNanos[0] = System.nanoTime();
+            sinceNanos[0] = environment.nanoTime();
             return servedSince.apply(since);
         };
         add(MINUTES, percent, null);
@@ -117,7 +121,7 @@ final class Budgets implements AutoCloseable {
         }
         if (timer == null) {
             minute = TimeUnit.MILLISECONDS.toMinutes(wall.getAsLong());
-            timer = Timers.SHARED.every(LOOK_MILLIS, TimeUnit.MILLISECONDS, this::look);
+            timer = environment.timers().every(LOOK_MILLIS, TimeUnit.MILLISECONDS, this::look);
             if (records != null) {
                 holds.start(records);
             }

@@ -4,8 +4,8 @@ import dev.handover.GroupId;
 import dev.handover.Registration;
 import dev.handover.ReplicaClosedException;
 import dev.handover.ReplicaFaultedException;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
-import dev.handover.timing.Timers;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -37,6 +37,7 @@ final class CallerReads implements AutoCloseable {
     /** Maximum number of groups that are read in one turn. If there are more, each is read less often. */
     private static final int MAX_IN_TURN = 64;
 
+    private final Environment environment;
     private final Reader reader;
     private final long toleratedNanos;
     private final AvailabilityFile file;
@@ -52,7 +53,8 @@ final class CallerReads implements AutoCloseable {
      * @param tolerated how long callers may wait
      * @param file saves the measurements
      */
-    CallerReads(Reader reader, Duration tolerated, AvailabilityFile file) {
+    CallerReads(Environment environment, Reader reader, Duration tolerated, AvailabilityFile file) {
+        this.environment = environment;
         this.reader = reader;
         toleratedNanos = tolerated.toNanos();
         this.file = file;
@@ -71,7 +73,7 @@ final class CallerReads implements AutoCloseable {
             if (wanted.isEmpty() || closed) {
                 stop();
             } else if (everySecond == null) {
-                everySecond = Timers.SHARED.every(EVERY_MILLIS, TimeUnit.MILLISECONDS, this::turn);
+                everySecond = environment.timers().every(EVERY_MILLIS, TimeUnit.MILLISECONDS, this::turn);
             }
         }
     }
@@ -96,7 +98,7 @@ final class CallerReads implements AutoCloseable {
 
     /** Returns whether all groups have served their callers in time since then; empty if none was read. */
     Optional<Boolean> servedSince(long sinceNanos) {
-        long now = System.nanoTime();
+        long now = environment.nanoTime();
         return groups.values().stream()
                 .flatMap(group -> group.servedSince(sinceNanos, now).stream())
                 .reduce(Boolean::logicalAnd);
@@ -120,7 +122,7 @@ final class CallerReads implements AutoCloseable {
             }
         }
         ask(group, reads);
-        Timers.SHARED.after(HURRIED_MILLIS, TimeUnit.MILLISECONDS, new Hurried(this, group, reads));
+        environment.timers().after(HURRIED_MILLIS, TimeUnit.MILLISECONDS, new Hurried(this, group, reads));
     }
 
     /** A class instead of a lambda, because linking a lambda would delay a failover. */
@@ -146,7 +148,7 @@ final class CallerReads implements AutoCloseable {
     }
 
     private void ask(GroupId group, GroupReads reads) {
-        long askedNanos = System.nanoTime();
+        long askedNanos = environment.nanoTime();
         if (!reads.ask(askedNanos, MAX_UNDER_WAY)) {
             return;
         }
@@ -163,7 +165,7 @@ final class CallerReads implements AutoCloseable {
         }
         answer.whenComplete((result, failure) -> {
             if (failure == null) {
-                reads.answered(askedNanos, System.nanoTime(), System.currentTimeMillis());
+                reads.answered(askedNanos, environment.nanoTime(), environment.currentTimeMillis());
             } else if (isOwnEnd(failure)) {
                 reads.cannotAsk();
             } else {

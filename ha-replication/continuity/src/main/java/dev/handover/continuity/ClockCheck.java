@@ -3,15 +3,17 @@ package dev.handover.continuity;
 import dev.handover.NodeId;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
+import dev.handover.internal.ApplicationFutures;
+import dev.handover.internal.Environment;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -82,19 +84,14 @@ public record ClockCheck(Map<NodeId, Duration> wrong, Duration spread, @Nullable
      * @return fails with an {@link java.io.IOException} if the store cannot be reached
      */
     public static CompletableFuture<ClockCheck> read(RecordStore records, Collection<NodeId> nodes) {
-        Map<NodeId, CompletableFuture<Optional<VersionedRecord>>> asked = new TreeMap<>();
-        nodes.forEach(node -> asked.put(node, records.read(record(node))));
-        return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
-                .thenApply(all -> {
-                    Map<NodeId, Offset> offsets = new TreeMap<>();
-                    asked.forEach((node, answer) -> {
-                        Offset offset = answer.join().map(Offset::read).orElse(null);
-                        if (offset != null) {
-                            offsets.put(node, offset);
-                        }
-                    });
-                    return of(offsets);
-                });
+        Map<NodeId, Offset> offsets = new ConcurrentSkipListMap<>();
+        CompletableFuture<?>[] answers = nodes.stream()
+                .sorted()
+                .map(node -> records.read(record(node))
+                        .thenAccept(found -> found.map(Offset::read).ifPresent(offset -> offsets.put(node, offset))))
+                .toArray(CompletableFuture<?>[]::new);
+        return ApplicationFutures.of(
+                Environment.ofHolder(records), CompletableFuture.allOf(answers).thenApply(all -> of(offsets)));
     }
 
     static ClockCheck of(Map<NodeId, Offset> offsets) {

@@ -9,8 +9,8 @@ import dev.handover.coordination.Member;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.coordination.VersionedRecord;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
-import dev.handover.timing.Timers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -43,17 +43,19 @@ final class ClusterReader {
     private ClusterReader() {}
 
     /** Reads everything once, for a tool. */
-    static CompletableFuture<ClusterFacts> read(ConfigurationStore store) {
+    static CompletableFuture<ClusterFacts> read(Environment environment, ConfigurationStore store) {
         CompletableFuture<List<Member>> first = new CompletableFuture<>();
         Registration watch = store.membership().watch(first::complete);
-        return Timers.SHARED
+        return environment
+                .timers()
                 .orTimeout(first, PATIENCE_SECONDS, TimeUnit.SECONDS)
-                .whenCompleteAsync((members, failure) -> watch.close(), Timers.SHARED)
-                .thenCompose(
-                        members -> read(store, members, Set.of()).thenApply(stored -> facts(store, members, stored)));
+                .whenCompleteAsync((members, failure) -> watch.close(), environment.timers())
+                .thenCompose(members -> read(environment, store, members, Set.of())
+                        .thenApply(stored -> facts(environment.now(), store, members, stored)));
     }
 
-    private static ClusterFacts facts(ConfigurationStore store, List<Member> members, ClusterFacts.Stored stored) {
+    private static ClusterFacts facts(
+            Instant now, ConfigurationStore store, List<Member> members, ClusterFacts.Stored stored) {
         String options = store.adminOptions();
         for (Member member : members) {
             Profile profile = stored.profiles().get(member.node());
@@ -62,13 +64,12 @@ final class ClusterReader {
                 break;
             }
         }
-        return ClusterFacts.of(
-                Instant.now(), members, stored, store.voterStatus().orElse(null), options, "");
+        return ClusterFacts.of(now, members, stored, store.voterStatus().orElse(null), options, "");
     }
 
     /** Reads the profiles, the clocks, the store's servers, and the configurations of groups that are not known. */
     static CompletableFuture<ClusterFacts.Stored> read(
-            ConfigurationStore store, List<Member> members, Set<GroupId> known) {
+            Environment environment, ConfigurationStore store, List<Member> members, Set<GroupId> known) {
         RecordStore records = store.records();
         List<NodeId> running = members.stream().map(Member::node).toList();
         List<GroupId> groups = members.stream()
@@ -86,8 +87,11 @@ final class ClusterReader {
         CompletableFuture<SortedMap<String, String>> servers = store.servers();
         CompletableFuture<ClockCheck> clocks = ClockCheck.read(records, running);
         return CompletableFuture.allOf(profiles, configurations, servers, clocks)
-                .thenApply(all ->
-                        new ClusterFacts.Stored(profiles.join(), configurations.join(), servers.join(), clocks.join()));
+                .thenApply(all -> new ClusterFacts.Stored(
+                        environment.join(profiles),
+                        environment.join(configurations),
+                        environment.join(servers),
+                        environment.join(clocks)));
     }
 
     /** Returns the nodes that have a profile and do not run. */

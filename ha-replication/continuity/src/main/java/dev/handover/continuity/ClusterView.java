@@ -3,8 +3,8 @@ package dev.handover.continuity;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
-import dev.handover.timing.Timers;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +23,7 @@ final class ClusterView {
     private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long HOUR_MILLIS = TimeUnit.HOURS.toMillis(1);
 
+    private final Environment environment;
     private final ProfileHost host;
     private final Supplier<@Nullable Profile> own;
     // Guarded by this:
@@ -38,7 +39,8 @@ final class ClusterView {
     private String mixedSince = "";
 
     /** @param own returns the present profile of this node; null before the first */
-    ClusterView(ProfileHost host, Supplier<@Nullable Profile> own) {
+    ClusterView(Environment environment, ProfileHost host, Supplier<@Nullable Profile> own) {
+        this.environment = environment;
         this.host = host;
         this.own = own;
         hourMillis = host.clockMillis();
@@ -77,15 +79,15 @@ final class ClusterView {
             reading++;
             number = ++begunReads;
         }
-        return CompletableFuture.supplyAsync(() -> host.configurations().keySet(), Timers.SHARED)
-                .thenCompose(known -> ClusterReader.read(host.store(), host.members(), known))
-                .handleAsync((found, failure) -> done(number, found, failure), Timers.SHARED);
+        return CompletableFuture.supplyAsync(() -> host.configurations().keySet(), environment.timers())
+                .thenCompose(known -> ClusterReader.read(environment, host.store(), host.members(), known))
+                .handleAsync((found, failure) -> done(number, found, failure), environment.timers());
     }
 
     private synchronized ClusterFacts done(
             long number, ClusterFacts.@Nullable Stored found, @Nullable Throwable failure) {
         reading--;
-        readNanos = System.nanoTime();
+        readNanos = environment.nanoTime();
         if (number > newestRead) {
             newestRead = number;
             if (found != null) {
@@ -112,7 +114,7 @@ final class ClusterView {
 
     /** Returns the facts as of the last read, and begins another one if that is old; empty before the first. */
     synchronized Optional<ClusterFacts> known() {
-        long now = System.nanoTime();
+        long now = environment.nanoTime();
         if (reading == 0
                 && (stored == null
                         || now - readNanos
@@ -145,7 +147,7 @@ final class ClusterView {
                 host.setup().adminOptions(),
                 problem);
         last = facts;
-        lastNanos = System.nanoTime();
+        lastNanos = environment.nanoTime();
         return facts;
     }
 }

@@ -8,8 +8,9 @@ import dev.handover.evidence.ChainCheck;
 import dev.handover.evidence.Checkpoint;
 import dev.handover.evidence.SignedCheckpoint;
 import dev.handover.guard.Guard;
+import dev.handover.internal.ApplicationFutures;
+import dev.handover.internal.Environment;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -145,9 +146,11 @@ public final class Continuity {
         }
     }
 
+    private final Environment environment;
     private final Records records;
 
-    Continuity(Records records) {
+    Continuity(Environment environment, Records records) {
+        this.environment = environment;
         this.records = records;
     }
 
@@ -163,7 +166,8 @@ public final class Continuity {
      *     {@link IllegalArgumentException} if a later release wrote the records in another format
      */
     public static CompletableFuture<Continuity> read(RecordStore records) {
-        return read(records, null);
+        Environment environment = Environment.ofHolder(records);
+        return ApplicationFutures.of(environment, read(environment, records, null));
     }
 
     /**
@@ -172,24 +176,35 @@ public final class Continuity {
      * @return fails as {@link #read}
      */
     public static CompletableFuture<Continuity> readAll(ConfigurationStore store) {
-        return ClusterReader.read(store).thenCompose(facts -> read(store.records(), Profiles.of(facts)));
+        Environment environment = Environment.ofHolder(store);
+        return ApplicationFutures.of(
+                environment,
+                ClusterReader.read(environment, store)
+                        .thenCompose(facts -> read(environment, store.records(), Profiles.of(facts))));
     }
 
-    private static CompletableFuture<Continuity> read(RecordStore records, @Nullable Profiles profiles) {
+    private static CompletableFuture<Continuity> read(
+            Environment environment, RecordStore records, @Nullable Profiles profiles) {
         CompletableFuture<Optional<String>> stopped = records.read(DrillState.RECORD)
                 .thenApply(found -> found.map(record -> DrillState.decode(record.content()))
                         .map(DrillState::stop)
                         .map(DrillState.Stop::describe))
                 .thenCombine(
                         SharedRecord.read(records, Holds.RECORD, Holds.STORED),
-                        (stop, holds) -> stop.or(() -> holds.reason(null, System.currentTimeMillis())));
+                        (stop, holds) -> stop.or(() -> holds.reason(null, environment.currentTimeMillis())));
         CompletableFuture<Book> book =
-                SharedRecord.read(records, FailoverRecorder.RECORD, Book.format(System.currentTimeMillis()));
+                SharedRecord.read(records, FailoverRecorder.RECORD, Book.format(environment.currentTimeMillis()));
         CompletableFuture<Notes> notes = SharedRecord.read(records, Notes.RECORD, Notes.STORED);
         CompletableFuture<ActionLedger> ledger = SharedRecord.read(records, ActionLedger.RECORD, ActionLedger.STORED);
         return CompletableFuture.allOf(stopped, book, notes, ledger)
-                .thenApply(all ->
-                        new Continuity(new Read(book.join(), notes.join(), stopped.join(), ledger.join(), profiles)));
+                .thenApply(all -> new Continuity(
+                        environment,
+                        new Read(
+                                environment.join(book),
+                                environment.join(notes),
+                                environment.join(stopped),
+                                environment.join(ledger),
+                                profiles)));
     }
 
     /**
@@ -203,7 +218,9 @@ public final class Continuity {
      */
     public static CompletableFuture<Void> recordRestore(
             RecordStore records, GroupId group, boolean rehearsal, Duration recovery, long lostEntries) {
-        return RestoreRecord.store(records, RestoreRecord.of(group, rehearsal, recovery, lostEntries));
+        Environment environment = Environment.ofHolder(records);
+        Failover restored = RestoreRecord.of(group, rehearsal, environment.now(), recovery, lostEntries);
+        return ApplicationFutures.of(environment, RestoreRecord.store(records, restored));
     }
 
     /**
@@ -223,7 +240,7 @@ public final class Continuity {
      * @throws IllegalStateException as {@link #proofs()}
      */
     public List<Proof> proofs(Targets other) {
-        return Proofs.table(records.book(), other, Instant.now());
+        return Proofs.table(records.book(), other, environment.now());
     }
 
     /** Returns the targets that the application promises: those of this node, or of the node that was started last. */
@@ -242,7 +259,7 @@ public final class Continuity {
     /** Returns the same as {@link #knownProofs()}, with other targets. */
     public List<Proof> knownProofs(Targets other) {
         return records.knownBook()
-                .map(found -> Proofs.table(found, other, Instant.now()))
+                .map(found -> Proofs.table(found, other, environment.now()))
                 .orElse(List.of());
     }
 
@@ -338,12 +355,13 @@ public final class Continuity {
     }
 
     private List<GroupFigures> groups(Book book) {
-        return Figures.groups(book, records.groups(), records::availability, Instant.now());
+        return Figures.groups(book, records.groups(), records::availability, environment.now());
     }
 
     /** Returns the same for one group without waiting; empty where {@link #groups()} would wait or fail. */
     public Optional<GroupFigures> knownGroup(GroupId group) {
-        return records.knownBook().map(book -> Figures.group(book, group, records.availability(group), Instant.now()));
+        return records.knownBook()
+                .map(book -> Figures.group(book, group, records.availability(group), environment.now()));
     }
 
     /**

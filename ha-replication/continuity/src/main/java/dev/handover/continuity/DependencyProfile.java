@@ -4,6 +4,7 @@ import dev.handover.continuity.Dependency.Kind;
 import dev.handover.continuity.Dependency.State;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -16,6 +17,7 @@ final class DependencyProfile {
 
     private static final String CRITICAL = "critical";
     private static final int FIXED_FIELDS = 3;
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
 
     private DependencyProfile() {}
 
@@ -24,7 +26,7 @@ final class DependencyProfile {
                 .map(one -> Stream.concat(
                                 Stream.of(one.kind().name(), one.name(), one.critical() ? CRITICAL : "optional"),
                                 one.stops().stream())
-                        .map(field -> field.replaceAll("\\p{Cntrl}", " "))
+                        .map(field -> CONTROL.matcher(field).replaceAll(" "))
                         .collect(Collectors.joining("\t")))
                 .collect(Collectors.joining("\n"));
     }

@@ -3,6 +3,7 @@ package dev.handover.continuity;
 import dev.handover.GroupId;
 import dev.handover.continuity.DrillHost.Situation;
 import dev.handover.coordination.VoterStatus;
+import dev.handover.internal.Environment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,12 @@ import org.jspecify.annotations.Nullable;
  * @param own ids of the drills that this process is running
  * @param held which error budget holds drills back
  */
-record DrillChecks(DrillHost host, DrillOptions options, Set<String> own, Supplier<Optional<String>> held) {
+record DrillChecks(
+        Environment environment,
+        DrillHost host,
+        DrillOptions options,
+        Set<String> own,
+        Supplier<Optional<String>> held) {
     /** Longest time that a drill can take. If one is still recorded as running after that, its node has ended. */
     private static final Duration LONGEST = Duration.ofMinutes(10);
     /** Time after which another node has recorded the end of a drill that ended this process. */
@@ -45,7 +51,7 @@ record DrillChecks(DrillHost host, DrillOptions options, Set<String> own, Suppli
     }
 
     /** Returns the reasons that are in the shared state. The list can be modified. */
-    static List<String> obstacles(DrillState state) {
+    List<String> obstacles(DrillState state) {
         List<String> found = new ArrayList<>();
         DrillState.Stop stop = state.stop();
         DrillState.Running running = state.running();
@@ -78,8 +84,8 @@ record DrillChecks(DrillHost host, DrillOptions options, Set<String> own, Suppli
         return isOlder(running, LONGEST) || isOwn && (running.kind() != DrillKind.EXIT || isOlder(running, EXITED));
     }
 
-    private static boolean isOlder(DrillState.Running running, Duration age) {
-        return System.currentTimeMillis() - running.sinceMillis() > age.toMillis();
+    private boolean isOlder(DrillState.Running running, Duration age) {
+        return environment.currentTimeMillis() - running.sinceMillis() > age.toMillis();
     }
 
     private List<String> refusals(DrillKind kind, GroupId group, Situation now) {

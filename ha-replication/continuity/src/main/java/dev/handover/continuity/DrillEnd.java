@@ -3,6 +3,7 @@ package dev.handover.continuity;
 import dev.handover.GroupId;
 import dev.handover.continuity.DrillReport.Outcome;
 import dev.handover.evidence.SignedCheckpoint;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.time.Duration;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Records how a drill has ended, and allows others to begin. Blocks. */
-record DrillEnd(DrillHost host, DrillStore store, EvidenceScope scope) {
+record DrillEnd(Environment environment, DrillHost host, DrillStore store, EvidenceScope scope) {
     private static final Logger LOG = Loggers.of(DrillEnd.class);
     private static final String END = "-end";
 
@@ -23,8 +24,7 @@ record DrillEnd(DrillHost host, DrillStore store, EvidenceScope scope) {
 
     /** Returns the fields of the record with which a drill ends. */
     Map<String, @Nullable Object> fields(DrillReport report) {
-        Map<String, @Nullable Object> end = DrillLog.ended(
-                report.group(), host.node(), report.number(), report.kind(), report.outcome(), report.detail());
+        Map<String, @Nullable Object> end = DrillLog.ended(report, host.node(), environment.currentTimeMillis());
         end.put("targetMicros", micros(target(scope, report.kind())));
         end.put("recoveryMicros", micros(report.recovery()));
         end.put("lostEntries", report.lostEntries());

@@ -48,8 +48,8 @@ final class DrillLog {
     private DrillLog() {}
 
     static Map<String, @Nullable Object> begun(
-            DrillKind kind, GroupId group, NodeId node, DrillHost.Situation before, String askedBy) {
-        Map<String, @Nullable Object> fields = event(BEGUN, group, node);
+            DrillKind kind, GroupId group, NodeId node, DrillHost.Situation before, String askedBy, long nowMillis) {
+        Map<String, @Nullable Object> fields = event(BEGUN, group, node, nowMillis);
         fields.put("scenario", kind.id());
         fields.put("epoch", before.epoch());
         fields.put(ASKED_BY, askedBy);
@@ -57,14 +57,13 @@ final class DrillLog {
         return fields;
     }
 
-    static Map<String, @Nullable Object> ended(
-            GroupId group, NodeId observer, long number, DrillKind kind, DrillReport.Outcome outcome, String detail) {
-        Map<String, @Nullable Object> fields = event(ENDED, group, observer);
-        fields.put("scenario", kind.id());
-        fields.put(NUMBER, number);
-        fields.put("result", outcome.id());
-        fields.put("detail", detail);
-        fields.put("untested", Evidence.untested(kind.tested()));
+    static Map<String, @Nullable Object> ended(DrillReport report, NodeId observer, long nowMillis) {
+        Map<String, @Nullable Object> fields = event(ENDED, report.group(), observer, nowMillis);
+        fields.put("scenario", report.kind().id());
+        fields.put(NUMBER, report.number());
+        fields.put("result", report.outcome().id());
+        fields.put("detail", report.detail());
+        fields.put("untested", Evidence.untested(report.kind().tested()));
         return fields;
     }
 
@@ -73,12 +72,12 @@ final class DrillLog {
      *
      * @param event for example {@code drill acknowledged}
      */
-    static Map<String, @Nullable Object> event(String event, @Nullable GroupId group, NodeId observer) {
+    static Map<String, @Nullable Object> event(String event, @Nullable GroupId group, NodeId observer, long nowMillis) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put(EVENT, event);
         fields.put("kind", "drill");
         fields.put("group", group == null ? null : group.value());
-        fields.put("at", Instant.ofEpochMilli(System.currentTimeMillis()).toString());
+        fields.put("at", Instant.ofEpochMilli(nowMillis).toString());
         fields.put("observer", observer.value());
         return fields;
     }

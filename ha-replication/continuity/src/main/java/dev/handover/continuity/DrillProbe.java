@@ -1,6 +1,7 @@
 package dev.handover.continuity;
 
 import dev.handover.GroupId;
+import dev.handover.internal.Environment;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -12,47 +13,50 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads continuously as a caller would, one read at a time, and measures what that caller sees. One thread. */
 final class DrillProbe {
-    private static final long PAUSE_MILLIS = 2;
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final int READS = 20;
 
+    private final Environment environment;
     private final DrillHost host;
     private final GroupId group;
     private final List<Long> latencies = new ArrayList<>();
     private @Nullable CompletableFuture<?> pending;
     private long askedNanos;
-    private long succeededNanos = System.nanoTime();
+    private long succeededNanos;
     private long longestGapNanos;
     private int successes;
     private String failure = "no answer";
 
-    DrillProbe(DrillHost host, GroupId group) {
+    DrillProbe(Environment environment, DrillHost host, GroupId group) {
+        this.environment = environment;
         this.host = host;
         this.group = group;
+        succeededNanos = environment.nanoTime();
     }
 
     /** Waits a moment for an answer. After an answer, the next step sends another read. */
     void step() throws InterruptedException {
         CompletableFuture<?> read = pending;
         if (read == null) {
-            askedNanos = System.nanoTime();
+            askedNanos = environment.nanoTime();
             read = host.read(group);
             pending = read;
         }
         try {
-            read.get(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-            long now = System.nanoTime();
+            environment.get(read, PAUSE_NANOS, TimeUnit.NANOSECONDS);
+            long now = environment.nanoTime();
             longestGapNanos = Math.max(longestGapNanos, now - succeededNanos);
             succeededNanos = now;
             successes++;
             latencies.add(TimeUnit.NANOSECONDS.toMicros(now - askedNanos));
             pending = null;
-            Thread.sleep(PAUSE_MILLIS);
+            environment.sleep(PAUSE_NANOS);
         } catch (TimeoutException e) {
             // the next step continues to wait for this read
         } catch (ExecutionException e) {
             failure = String.valueOf(e.getCause());
             pending = null;
-            Thread.sleep(PAUSE_MILLIS);
+            environment.sleep(PAUSE_NANOS);
         }
     }
 
@@ -64,8 +68,8 @@ final class DrillProbe {
     @Nullable
     Long steady(long patienceNanos) throws InterruptedException {
         latencies.clear();
-        long begin = System.nanoTime();
-        while (latencies.size() < READS && System.nanoTime() - begin < patienceNanos) {
+        long begin = environment.nanoTime();
+        while (latencies.size() < READS && environment.nanoTime() - begin < patienceNanos) {
             step();
         }
         if (latencies.size() < READS) {
@@ -78,7 +82,7 @@ final class DrillProbe {
     /** Starts to measure gaps, and discards earlier ones. */
     void begin() {
         longestGapNanos = 0;
-        succeededNanos = System.nanoTime();
+        succeededNanos = environment.nanoTime();
     }
 
     /** Returns the number of reads that have succeeded. */
@@ -88,7 +92,7 @@ final class DrillProbe {
 
     /** Returns the time since the last successful read. */
     long failingNanos() {
-        return System.nanoTime() - succeededNanos;
+        return environment.nanoTime() - succeededNanos;
     }
 
     /** Returns the longest time between two successful reads. */

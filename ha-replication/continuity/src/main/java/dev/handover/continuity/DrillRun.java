@@ -5,6 +5,7 @@ import dev.handover.Registration;
 import dev.handover.continuity.DrillHost.Situation;
 import dev.handover.continuity.DrillLog.Begun;
 import dev.handover.continuity.DrillReport.Outcome;
+import dev.handover.internal.Environment;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -23,12 +24,13 @@ final class DrillRun {
     /** Time limit until the failover is recorded. */
     private static final long RECORD_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-    private static final long LOOK_MILLIS = 100;
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     /** How long a node stays isolated after another one has become the leader. */
     private static final long LED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final String STOPPED = "drills were stopped meanwhile";
 
+    private final Environment environment;
     private final String id;
     private final DrillChecks checks;
     private final DrillHost host;
@@ -57,6 +59,7 @@ final class DrillRun {
             DrillKind kind,
             GroupId group,
             String askedBy) {
+        environment = checks.environment();
         this.id = id;
         this.checks = checks;
         this.host = checks.host();
@@ -65,7 +68,7 @@ final class DrillRun {
         this.kind = kind;
         this.group = group;
         this.askedBy = askedBy;
-        end = new DrillEnd(host, store, scope);
+        end = new DrillEnd(environment, host, store, scope);
         target = DrillEnd.target(scope, kind);
         limit = target == null ? checks.options().abortAfter() : target;
     }
@@ -82,9 +85,10 @@ final class DrillRun {
             end.interrupted(before);
         }
         refuse(checks.plan(kind, group, store.state()).refusals());
-        DrillState.Running running = new DrillState.Running(id, kind, group, host.node(), System.currentTimeMillis());
+        DrillState.Running running =
+                new DrillState.Running(id, kind, group, host.node(), environment.currentTimeMillis());
         store.change(state -> {
-            refuse(DrillChecks.obstacles(state)); // another node may have been faster
+            refuse(checks.obstacles(state)); // another node may have been faster
             return claimed.apply(state).withRunning(running);
         });
         Begun begun = begin();
@@ -94,7 +98,7 @@ final class DrillRun {
             }
         });
         try {
-            DrillProbe probe = new DrillProbe(host, group);
+            DrillProbe probe = new DrillProbe(environment, host, group);
             Long readMicrosBefore = probe.steady(
                     Math.max(limit.toNanos(), checks.options().abortAfter().toNanos()));
             probe.begin();
@@ -114,7 +118,8 @@ final class DrillRun {
 
     private Begun begin() throws IOException, InterruptedException {
         Situation before = host.situation(group).orElseThrow();
-        Map<String, @Nullable Object> intent = DrillLog.begun(kind, group, host.node(), before, askedBy);
+        Map<String, @Nullable Object> intent =
+                DrillLog.begun(kind, group, host.node(), before, askedBy, environment.currentTimeMillis());
         scope.describe(intent, group);
         try {
             Link begun = store.append(id, intent);
@@ -156,8 +161,8 @@ final class DrillRun {
         }
         Duration gap = Duration.ofNanos(probe.longestGapNanos());
         Failover failover = null;
-        for (long since = System.nanoTime(); failover == null && System.nanoTime() - since < RECORD_NANOS; ) {
-            Thread.sleep(LOOK_MILLIS);
+        for (long since = environment.nanoTime(); failover == null && environment.nanoTime() - since < RECORD_NANOS; ) {
+            environment.sleep(LOOK_NANOS);
             failover = DrillLog.failover(store.book(), begun.number());
         }
         return DrillReport.of(begun, failover, target, kind == DrillKind.ISOLATE ? null : gap);
@@ -175,7 +180,7 @@ final class DrillRun {
     /** Returns what went wrong; empty if nothing did. */
     private String handOver(DrillProbe probe) throws InterruptedException, AbortedException {
         CompletableFuture<String> move = host.handOver(group);
-        long begin = System.nanoTime();
+        long begin = environment.nanoTime();
         boolean isRead = false;
         while (!isRead) {
             boolean isMoved = move.isDone();
@@ -184,7 +189,7 @@ final class DrillRun {
             isRead = isMoved && probe.successes() > reads;
             if (isStopped) {
                 throw new AbortedException(STOPPED);
-            } else if (System.nanoTime() - begin > MOVE_NANOS) {
+            } else if (environment.nanoTime() - begin > MOVE_NANOS) {
                 throw new AbortedException("the transfer has no result");
             } else if (probe.failingNanos() > limit.toNanos()) {
                 throw new AbortedException(
@@ -192,7 +197,7 @@ final class DrillRun {
             }
         }
         try {
-            move.get();
+            environment.get(move);
             return "";
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
@@ -212,7 +217,7 @@ final class DrillRun {
             if (blind == null) {
                 awaitOtherLeader(limit, LED_NANOS);
             } else {
-                Thread.sleep(blind.toMillis());
+                environment.sleep(blind.toNanos());
             }
         } finally {
             host.isolate(false);
@@ -229,18 +234,18 @@ final class DrillRun {
 
     /** Waits until another node leads, and then for this time. */
     private void awaitOtherLeader(Duration patience, long ledNanos) throws InterruptedException, AbortedException {
-        long begin = System.nanoTime();
+        long begin = environment.nanoTime();
         long ledSince = 0;
-        while (ledSince == 0 || System.nanoTime() - ledSince < ledNanos) {
+        while (ledSince == 0 || environment.nanoTime() - ledSince < ledNanos) {
             Situation now = host.situation(group).orElse(null);
             boolean isLed = now != null && now.leader() != null && !host.node().equals(now.leader());
-            ledSince = ledSince == 0 && isLed ? System.nanoTime() : ledSince;
+            ledSince = ledSince == 0 && isLed ? environment.nanoTime() : ledSince;
             if (isStopped) {
                 throw new AbortedException(STOPPED);
-            } else if (ledSince == 0 && System.nanoTime() - begin > patience.toNanos()) {
+            } else if (ledSince == 0 && environment.nanoTime() - begin > patience.toNanos()) {
                 throw new AbortedException("there was no other leader within " + patience.toMillis() + " ms");
             }
-            Thread.sleep(LOOK_MILLIS / 10);
+            environment.sleep(LOOK_NANOS / 10);
         }
     }
 }

@@ -1,14 +1,13 @@
 package dev.handover.continuity;
 
 import dev.handover.GroupId;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
-import dev.handover.timing.Timers;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
@@ -21,13 +20,15 @@ final class DrillSchedule {
     private static final Logger LOG = Loggers.of(DrillSchedule.class);
     private static final long LOOK_MILLIS = 60_000;
 
+    private final Environment environment;
     private final Drills drills;
     private final DrillStore store;
     private final DrillHost host;
     private final DrillWindow window;
     private String reason = "";
 
-    DrillSchedule(Drills drills, DrillStore store, DrillHost host, DrillWindow window) {
+    DrillSchedule(Environment environment, Drills drills, DrillStore store, DrillHost host, DrillWindow window) {
+        this.environment = environment;
         this.drills = drills;
         this.store = store;
         this.host = host;
@@ -38,11 +39,11 @@ final class DrillSchedule {
      * Schedules the next look, with a random delay, so that nodes that start together do not look at the same time.
      */
     void begin() {
-        long delay = LOOK_MILLIS / 2 + ThreadLocalRandom.current().nextLong(LOOK_MILLIS);
-        Timers.SHARED.after(delay, TimeUnit.MILLISECONDS, () -> {
+        long delay = LOOK_MILLIS / 2 + environment.random().nextLong(LOOK_MILLIS);
+        environment.timers().after(delay, TimeUnit.MILLISECONDS, () -> {
             if (!drills.isClosed()) {
                 begin();
-                Instant now = Instant.now();
+                Instant now = environment.now();
                 if (window.contains(now) && host.groups().stream().anyMatch(this::isLed)) {
                     drills.inBackground("schedule", "this week's drill has no result", () -> look(now));
                 }

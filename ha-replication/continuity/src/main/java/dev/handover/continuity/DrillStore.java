@@ -4,13 +4,13 @@ import dev.handover.Registration;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
+import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -27,20 +27,23 @@ import org.slf4j.Logger;
 final class DrillStore {
     private static final Logger LOG = Loggers.of(DrillStore.class);
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
-    private static final long AGAIN_MILLIS = 20;
+    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final String ID = "id";
 
+    private final Environment environment;
     private final RecordStore records;
     private final @Nullable EvidenceKey key;
 
-    DrillStore(RecordStore records, @Nullable EvidenceKey key) {
+    DrillStore(Environment environment, RecordStore records, @Nullable EvidenceKey key) {
+        this.environment = environment;
         this.records = records;
         this.key = key;
     }
 
     /** Returns the current state of drills. */
     DrillState state() throws IOException, InterruptedException {
-        Optional<VersionedRecord> found = answer(records.read(DrillState.RECORD), System.nanoTime() + PATIENCE_NANOS);
+        Optional<VersionedRecord> found =
+                answer(records.read(DrillState.RECORD), environment.nanoTime() + PATIENCE_NANOS);
         return found.isEmpty() ? DrillState.NONE : decode(found.get());
     }
 
@@ -73,8 +76,8 @@ final class DrillStore {
      * @throws IOException if the store does not answer; the state may have been changed
      */
     DrillState change(UnaryOperator<DrillState> change) throws IOException, InterruptedException {
-        String nonce = UUID.randomUUID().toString();
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
+        String nonce = environment.randomUuid().toString();
+        long deadline = environment.nanoTime() + PATIENCE_NANOS;
         while (true) {
             Optional<VersionedRecord> found = answer(records.read(DrillState.RECORD), deadline);
             if (found.isPresent() && DrillState.nonce(found.get().content()).equals(nonce)) {
@@ -87,7 +90,7 @@ final class DrillStore {
             if (outcome instanceof RecordOutcome.Applied) {
                 return next;
             }
-            Thread.sleep(AGAIN_MILLIS);
+            environment.sleep(AGAIN_NANOS);
         }
     }
 
@@ -99,7 +102,7 @@ final class DrillStore {
      */
     <T> T change(String name, SharedRecord.Format<T> format, UnaryOperator<T> change)
             throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
+        long deadline = environment.nanoTime() + PATIENCE_NANOS;
         while (true) {
             Optional<VersionedRecord> found = answer(records.read(name), deadline);
             T now;
@@ -118,19 +121,19 @@ final class DrillStore {
                             instanceof RecordOutcome.Applied) {
                 return next;
             }
-            Thread.sleep(AGAIN_MILLIS);
+            environment.sleep(AGAIN_NANOS);
         }
     }
 
     /** Returns the records of failovers and drills. */
     Book book() throws IOException, InterruptedException {
-        return book(answer(records.read(FailoverRecorder.RECORD), System.nanoTime() + PATIENCE_NANOS));
+        return book(answer(records.read(FailoverRecorder.RECORD), environment.nanoTime() + PATIENCE_NANOS));
     }
 
-    private static Book book(Optional<VersionedRecord> found) throws IOException {
+    private Book book(Optional<VersionedRecord> found) throws IOException {
         try {
             return found.isEmpty()
-                    ? Book.begin(System.currentTimeMillis())
+                    ? Book.begin(environment.currentTimeMillis())
                     : Book.decode(found.get().content());
         } catch (IllegalArgumentException e) {
             throw new IOException(
@@ -149,7 +152,7 @@ final class DrillStore {
     Link append(String id, Map<String, @Nullable Object> content) throws IOException, InterruptedException {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>(content);
         fields.put(ID, id);
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
+        long deadline = environment.nanoTime() + PATIENCE_NANOS;
         while (true) {
             Optional<VersionedRecord> found = answer(records.read(FailoverRecorder.RECORD), deadline);
             Book now = book(found);
@@ -165,14 +168,13 @@ final class DrillStore {
             if (outcome instanceof RecordOutcome.Applied) {
                 return next.chain().get(next.chain().size() - 1);
             }
-            Thread.sleep(AGAIN_MILLIS);
+            environment.sleep(AGAIN_NANOS);
         }
     }
 
-    private static <T> T answer(CompletableFuture<T> future, long deadlineNanos)
-            throws IOException, InterruptedException {
+    private <T> T answer(CompletableFuture<T> future, long deadlineNanos) throws IOException, InterruptedException {
         try {
-            return future.get(Math.max(0, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
+            return environment.get(future, Math.max(0, deadlineNanos - environment.nanoTime()), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             throw new IOException("the configuration store did not answer: " + IoErrors.reason(e), e);
         } catch (TimeoutException e) {

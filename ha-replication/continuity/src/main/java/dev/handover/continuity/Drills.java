@@ -5,16 +5,18 @@ import dev.handover.Registration;
 import dev.handover.ReplicaClosedException;
 import dev.handover.coordination.RecordStore;
 import dev.handover.evidence.SignedCheckpoint;
+import dev.handover.internal.Environment;
+import dev.handover.internal.ManagedThread;
 import dev.handover.logging.Loggers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -30,14 +32,17 @@ import org.slf4j.Logger;
  */
 public final class Drills implements AutoCloseable {
     private static final Logger LOG = Loggers.of(Drills.class);
-    private static final long CLOSE_MILLIS = 1000;
+    private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_TEXT = 500;
 
+    private final Environment environment;
     private final DrillStore store;
     private final EvidenceScope scope;
     private final DrillHost host;
     private final DrillOptions options;
-    private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    /** The threads of calls, some of which may have ended. Guarded by itself. */
+    private final List<ManagedThread> threads = new ArrayList<>();
+
     private final DrillChecks checks;
     private final DrillEnd end;
     private final ActionStore actions;
@@ -54,21 +59,23 @@ public final class Drills implements AutoCloseable {
      * @param held which error budget holds drills back
      */
     Drills(
+            Environment environment,
             RecordStore records,
             EvidenceScope scope,
             DrillHost host,
             DrillOptions options,
             Supplier<Optional<String>> held) {
+        this.environment = environment;
         this.scope = scope;
         this.host = host;
         this.options = options;
-        store = new DrillStore(records, scope.key());
-        checks = new DrillChecks(host, options, own, held);
-        actions = new ActionStore(host.node(), records, scope);
-        end = new DrillEnd(host, store, scope);
+        store = new DrillStore(environment, records, scope.key());
+        checks = new DrillChecks(environment, host, options, own, held);
+        actions = new ActionStore(environment, host.node(), records, scope);
+        end = new DrillEnd(environment, host, store, scope);
         watch = store.watch(this::changed);
         if (options.window() != null) {
-            new DrillSchedule(this, store, host, options.window()).begin();
+            new DrillSchedule(environment, this, store, host, options.window()).begin();
         }
     }
 
@@ -146,7 +153,7 @@ public final class Drills implements AutoCloseable {
     }
 
     DrillReport run(DrillKind kind, GroupId group, String askedBy, UnaryOperator<DrillState> claimed) throws Exception {
-        String id = UUID.randomUUID().toString();
+        String id = environment.randomUuid().toString();
         own.add(id);
         try {
             return new DrillRun(id, checks, store, scope, kind, group, askedBy).run(claimed);
@@ -174,7 +181,7 @@ public final class Drills implements AutoCloseable {
             } else if (missed == null) {
                 throw new DrillRefusedException("no drill waits to be acknowledged, and no action");
             }
-            Map<String, @Nullable Object> fields = DrillLog.event("drill acknowledged", missed.group(), host.node());
+            Map<String, @Nullable Object> fields = event("drill acknowledged", missed.group());
             fields.put(DrillLog.NUMBER, missed.number());
             record(fields, person, text, "acknowledged " + missed.number());
             store.change(state -> missed.equals(state.missed()) ? state.withMissed(null) : state);
@@ -186,9 +193,9 @@ public final class Drills implements AutoCloseable {
         if (actions.blocked().isEmpty()) {
             return false;
         }
-        Map<String, @Nullable Object> fields = DrillLog.event("actions acknowledged", null, host.node());
+        Map<String, @Nullable Object> fields = event("actions acknowledged", null);
         fields.put("kind", "action");
-        record(fields, by, note, UUID.randomUUID().toString());
+        record(fields, by, note, environment.randomUuid().toString());
         actions.change(ActionLedger::acknowledge);
         return true;
     }
@@ -208,10 +215,10 @@ public final class Drills implements AutoCloseable {
         String person = text("by", by);
         String text = text("reason", reason);
         return start("stop", () -> {
-            long now = System.currentTimeMillis();
+            long now = environment.currentTimeMillis();
             // before the record, because it is more urgent
             store.change(state -> state.withStop(new DrillState.Stop(person, text, now)));
-            record(DrillLog.event("drills stopped", null, host.node()), person, text, "stopped " + now);
+            record(event("drills stopped", null), person, text, "stopped " + now);
             return null;
         });
     }
@@ -222,7 +229,7 @@ public final class Drills implements AutoCloseable {
         return start("allow", () -> {
             DrillState.Stop stop = store.state().stop();
             if (stop != null) {
-                record(DrillLog.event("drills allowed", null, host.node()), person, "", "allowed " + stop.atMillis());
+                record(event("drills allowed", null), person, "", "allowed " + stop.atMillis());
                 store.change(state -> state.withStop(null));
             }
             return null;
@@ -241,6 +248,10 @@ public final class Drills implements AutoCloseable {
     /** Returns the same as {@link #status} without asking the store, from the state that this node read last. */
     public DrillStatus knownStatus() {
         return checks.status(known);
+    }
+
+    private Map<String, @Nullable Object> event(String event, @Nullable GroupId group) {
+        return DrillLog.event(event, group, host.node(), environment.currentTimeMillis());
     }
 
     private void record(Map<String, @Nullable Object> fields, String by, String note, String id) throws Exception {
@@ -265,15 +276,17 @@ public final class Drills implements AutoCloseable {
     }
 
     private <T> CompletableFuture<T> start(String what, Callable<T> task) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        Thread thread = new Thread(() -> complete(result, task), "handover-" + host.node() + "-" + what);
-        thread.setDaemon(true);
-        threads.add(thread);
-        if (closed) {
-            threads.remove(thread);
-            result.completeExceptionally(closed());
-        } else {
+        CompletableFuture<T> result = environment.newFuture();
+        synchronized (threads) {
+            if (closed) {
+                result.completeExceptionally(closed());
+                return result;
+            }
+            ManagedThread thread =
+                    environment.newThread("handover-" + host.node() + "-" + what, () -> complete(result, task));
             thread.start();
+            threads.removeIf(earlier -> !earlier.isAlive());
+            threads.add(thread);
         }
         return result;
     }
@@ -285,8 +298,6 @@ public final class Drills implements AutoCloseable {
             result.completeExceptionally(closed());
         } catch (Exception e) {
             result.completeExceptionally(e);
-        } finally {
-            threads.remove(Thread.currentThread());
         }
     }
 
@@ -300,12 +311,15 @@ public final class Drills implements AutoCloseable {
     public void close() {
         closed = true;
         watch.close();
-        List<Thread> running = new ArrayList<>(threads);
-        running.forEach(Thread::interrupt);
+        List<ManagedThread> running;
+        synchronized (threads) {
+            running = List.copyOf(threads);
+        }
+        running.forEach(ManagedThread::interrupt);
         try {
-            for (Thread thread : running) {
-                if (thread != Thread.currentThread()) {
-                    thread.join(CLOSE_MILLIS);
+            for (ManagedThread thread : running) {
+                if (!thread.isCurrent()) {
+                    thread.join(CLOSE_NANOS);
                 }
             }
         } catch (InterruptedException e) {

@@ -7,19 +7,19 @@ import dev.handover.coordination.RecordStore;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.TakeOverStep;
 import dev.handover.evidence.SignedCheckpoint;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -45,6 +45,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
 
     private static final Logger LOG = Loggers.of(FailoverRecorder.class);
 
+    private final Environment environment;
     private final NodeId self;
     private final Map<GroupId, GroupHistory> groups = new ConcurrentHashMap<>();
     private final Peers peers = new Peers();
@@ -54,7 +55,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
     private final Sightings sightings = new Sightings();
     private final CallerReads reads;
     private volatile Function<GroupId, @Nullable CompletableFuture<?>> reader = group -> null;
-    private final Soon look = new Soon(this::look);
+    private final Soon look;
     private final SharedRecord<Book> book;
     private final Incidents incidents;
     private final Budgets budgets;
@@ -74,16 +75,23 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
      * @param directory data directory of the node, in which this node's own measurements are saved
      */
     public FailoverRecorder(NodeId self, Targets targets, Path directory) {
+        environment = Environment.of(directory);
         this.self = self;
+        look = new Soon(environment, this::look);
         this.targets = targets;
-        reads = new CallerReads(this::readThroughLeader, targets.shortest(), new AvailabilityFile(self, directory));
+        reads = new CallerReads(
+                environment,
+                this::readThroughLeader,
+                targets.shortest(),
+                new AvailabilityFile(environment, self, directory));
         rebuilds = new Rebuilds(self, peers);
         outages = new StoreOutages(self);
-        book = new SharedRecord<>(self, RECORD, Book.format(System.currentTimeMillis()), () -> look.in(0));
-        incidents = new Incidents(self, targets, peers);
-        budgets = new Budgets(self, directory, incidents::budget);
-        clocks = new NodeClocks(self, peers);
-        ownProfile = new NodeProfiles(self);
+        book = new SharedRecord<>(
+                environment, self, RECORD, Book.format(environment.currentTimeMillis()), () -> look.in(0));
+        incidents = new Incidents(environment, self, targets, peers);
+        budgets = new Budgets(environment, self, directory, incidents::budget);
+        clocks = new NodeClocks(environment, self, peers);
+        ownProfile = new NodeProfiles(environment, self);
         profiles = new Profiles(ownProfile);
         dependencies = Dependencies.of(self, new OpenBreakers(this::breakerChanged));
         dependencies.publishIn(profiles);
@@ -150,7 +158,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
     public void drillWith(DrillHost host, DrillOptions options) {
         RecordStore store = records;
         if (store != null && !closed) {
-            Drills own = new Drills(store, evidence.scope(), host, options, budgets::held);
+            Drills own = new Drills(environment, store, evidence.scope(), host, options, budgets::held);
             drills = own;
             budgets.onHold(host::holdBack);
             Actions.Sources sources = new Actions.Sources(
@@ -159,9 +167,9 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
                         return incidents.notes().known().map(Notes::incidents);
                     },
                     () -> own.knownStop().isPresent(),
-                    System::currentTimeMillis,
-                    System::nanoTime);
-            Actions acting = new Actions(self, store, evidence.scope(), sources);
+                    environment::currentTimeMillis,
+                    environment::nanoTime);
+            Actions acting = new Actions(environment, self, store, evidence.scope(), sources);
             actions = acting;
             profiles.part("actions", acting::describe);
             profiles.part("budgets", budgets::describe);
@@ -199,7 +207,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
     /** Observes what happens to the groups. */
     @Override
     public void accept(HaEvent event) {
-        long now = System.nanoTime();
+        long now = environment.nanoTime();
         if (event instanceof HaEvent.TakeOver step) {
             history(event.group()).stepped(step);
             if (step.step() == TakeOverStep.SUSPECTED || step.step() == TakeOverStep.WON) {
@@ -224,7 +232,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
                 rebuilds.connected(event.group(), connection.peer(), now);
             } else {
                 // events may be delayed in a failover
-                long late = Duration.between(event.at(), Instant.now()).toNanos();
+                long late = Duration.between(event.at(), environment.now()).toNanos();
                 peers.lost(connection.peer(), now - Math.max(0, late));
                 rebuilds.lost(event.group(), connection.peer(), now);
             }
@@ -245,7 +253,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
 
     /** Selects the groups to read: all groups if there is a target, otherwise some while the store does not answer. */
     private void readWhatIsWanted() {
-        Set<GroupId> wanted = new HashSet<>(outages.read());
+        Set<GroupId> wanted = new TreeSet<>(outages.read());
         if (targets.needReads()) {
             wanted.addAll(groups.keySet());
         }
@@ -284,7 +292,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         }
         String why = new String(reason, StandardCharsets.US_ASCII);
         Identity identity = new Identity(group, epoch, timestamp);
-        history(group).led(new Led(identity, index, knownIndex, why, System.nanoTime()));
+        history(group).led(new Led(identity, index, knownIndex, why, environment.nanoTime()));
         look.in(GroupHistory.OWN_DELAY_NANOS);
     }
 
@@ -325,7 +333,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
 
         @Override
         public @Nullable Book next(Book now, boolean exists) {
-            long nowNanos = System.nanoTime();
+            long nowNanos = environment.nanoTime();
             long wait = outages.collect(reads, nowNanos, sightings);
             for (GroupHistory history : groups.values()) {
                 wait = Math.min(wait, history.collect(now, peers, reads, nowNanos, due));
@@ -396,7 +404,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
 
     @Override
     public Continuity continuity() {
-        return new Continuity(new Known());
+        return new Continuity(environment, new Known());
     }
 
     private final class Known implements Continuity.Records {

@@ -7,6 +7,7 @@ import dev.handover.continuity.Troubles.Told;
 import dev.handover.coordination.RecordStore;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.SwitchStep;
+import dev.handover.internal.Environment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -31,6 +32,8 @@ final class Incidents implements AutoCloseable {
     private record Arrived(HaEvent event, long nanos) {}
 
     /** Events that are not processed yet; guarded by itself. */
+    private final Environment environment;
+
     private final Deque<Arrived> arrived = new ArrayDeque<>();
 
     private final NodeId self;
@@ -38,7 +41,7 @@ final class Incidents implements AutoCloseable {
     private final Peers peers;
     private final Troubles troubles;
     private final Clues clues;
-    private final Soon look = new Soon(this::look);
+    private final Soon look;
     private final SharedRecord<Notes> notes;
     // Guarded by this:
     /** Nodes that can no longer report that something is over, and since when. */
@@ -49,18 +52,20 @@ final class Incidents implements AutoCloseable {
     private final Map<String, Switched> switched = new HashMap<>();
     private boolean hasToldTargets;
 
-    Incidents(NodeId self, Targets targets, Peers peers) {
+    Incidents(Environment environment, NodeId self, Targets targets, Peers peers) {
+        this.environment = environment;
         this.self = self;
         this.targets = targets;
         this.peers = peers;
+        look = new Soon(environment, this::look);
         troubles = new Troubles(self);
         clues = new Clues(self);
-        notes = new SharedRecord<>(self, Notes.RECORD, Notes.STORED, () -> look.in(0));
+        notes = new SharedRecord<>(environment, self, Notes.RECORD, Notes.STORED, () -> look.in(0));
     }
 
     /** Starts to report. */
     void start(RecordStore store) {
-        Instant now = Instant.now();
+        Instant now = environment.now();
         synchronized (this) {
             ended.put(self, now); // troubles of an earlier process are over
         }
@@ -137,31 +142,36 @@ final class Incidents implements AutoCloseable {
 
     /** Reports that the process was paused for the given time, until now. */
     void paused(Duration time) {
-        clues.paused(time, Instant.now());
+        clues.paused(time, environment.now());
         look.in(SOON_NANOS);
     }
 
     /** Reports that the circuit breaker of a guard has opened or closed. */
     void breaker(String guard, boolean open, String detail) {
-        troubles.breaker(guard, open, Instant.now(), detail);
+        troubles.breaker(guard, open, environment.now(), environment.nanoTime(), detail);
         look.in(SOON_NANOS);
     }
 
     /** Reports that an error budget has begun or ceased to burn. */
     void budget(ErrorBudget budget) {
-        troubles.budget(budget.name(), budget.state() == ErrorBudget.State.BURNING, Instant.now(), budget.toString());
+        troubles.budget(
+                budget.name(),
+                budget.state() == ErrorBudget.State.BURNING,
+                environment.now(),
+                environment.nanoTime(),
+                budget.toString());
         look.in(SOON_NANOS);
     }
 
     void left(GroupId group) {
         understand();
-        troubles.left(group, Instant.now());
+        troubles.left(group, environment.now());
     }
 
     private void look() {
         understand();
         notes.offer(new Due());
-        look.in(troubles.nextNanos(System.nanoTime()));
+        look.in(troubles.nextNanos(environment.nanoTime()));
     }
 
     /** Collects what this node has to report now. */
@@ -178,13 +188,13 @@ final class Incidents implements AutoCloseable {
                 done = List.copyOf(switched.values());
                 tellTargets = !hasToldTargets;
             }
-            told = troubles.told(System.nanoTime());
+            told = troubles.told(environment.nanoTime());
             Notes next = tellTargets ? now.withTargets(targets) : now;
             for (Switched each : done) {
                 next = next.with(each);
             }
-            List<Incident> known = IncidentMerge.without(this::isLedAgain, now.incidents(), Instant.now());
-            next = next.withIncidents(IncidentMerge.merge(known, told, clues, gone, Instant.now()));
+            List<Incident> known = IncidentMerge.without(this::isLedAgain, now.incidents(), environment.now());
+            next = next.withIncidents(IncidentMerge.merge(known, told, clues, gone, environment.now()));
             if (next.equals(now)) {
                 settled();
                 return null;

@@ -1,6 +1,5 @@
 package dev.handover.continuity;
 
-import dev.handover.coordination.MemberAttributes;
 import dev.handover.logging.Loggers;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -20,16 +19,12 @@ record Machine(String name, String id) {
     private static final Logger LOG = Loggers.of(Machine.class);
     private static final int ID_CHARACTERS = 16;
 
-    /** Finds the host without asking a name server. The attribute {@code host} takes precedence. */
-    static Machine of(ProfileHost.Setup setup) {
-        String given = setup.attributes().get(MemberAttributes.HOST);
-        if (given != null) {
-            return new Machine(given, given);
-        }
+    /** Asks the operating system. The name is {@code fallback} if the system reports none. */
+    static Machine ofSystem(String fallback) {
         String name = kernel("hostname")
                 .or(() -> Optional.ofNullable(System.getenv("COMPUTERNAME")))
                 .or(() -> Optional.ofNullable(System.getenv("HOSTNAME")))
-                .orElse(hostOf(setup.address()));
+                .orElse(fallback);
         return new Machine(
                 name,
                 kernel("random/boot_id")

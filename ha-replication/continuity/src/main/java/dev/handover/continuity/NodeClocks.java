@@ -4,6 +4,7 @@ import dev.handover.NodeId;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -32,25 +33,30 @@ final class NodeClocks implements AutoCloseable {
     /** If the store takes longer than this to answer, the comparison is too inaccurate. */
     private static final long SLOW_MILLIS = 1000;
 
+    private final Environment environment;
     private final NodeId self;
     private final Peers peers;
-    private final Soon look = new Soon(this::look);
-    private volatile LongSupplier wall = System::currentTimeMillis;
+    private final Soon look;
+    private volatile LongSupplier wall;
     private volatile ClockCheck known = ClockCheck.GOOD;
     // Guarded by this:
     private @Nullable RecordStore records;
     private boolean busy;
     private boolean compared;
     private long comparedNanos;
-    private long triedNanos = System.nanoTime() - RETRY_NANOS;
+    private long triedNanos;
     /** Difference between the wall clock and the monotonic clock. */
     private long baseMillis;
 
     private int looks;
 
-    NodeClocks(NodeId self, Peers peers) {
+    NodeClocks(Environment environment, NodeId self, Peers peers) {
+        this.environment = environment;
         this.self = self;
         this.peers = peers;
+        look = new Soon(environment, this::look);
+        wall = environment::currentTimeMillis;
+        triedNanos = environment.nanoTime() - RETRY_NANOS;
     }
 
     /** Sets the wall clock. Call it before {@link #start}. */
@@ -71,7 +77,7 @@ final class NodeClocks implements AutoCloseable {
     }
 
     private long base() {
-        return wall.getAsLong() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        return wall.getAsLong() - TimeUnit.NANOSECONDS.toMillis(environment.nanoTime());
     }
 
     private void look() {
@@ -81,7 +87,7 @@ final class NodeClocks implements AutoCloseable {
         synchronized (this) {
             store = records;
             boolean isSet = Math.abs(base() - baseMillis) > SET_MILLIS;
-            long now = System.nanoTime();
+            long now = environment.nanoTime();
             compare = (!compared || isSet || now - comparedNanos > AGAIN_NANOS) && now - triedNanos >= RETRY_NANOS;
             if (busy || store == null || !compare && looks++ % READ_EVERY != 0) {
                 return;
@@ -108,10 +114,10 @@ final class NodeClocks implements AutoCloseable {
         return store.read(name).thenCompose(before -> {
             int version = before.map(VersionedRecord::version).orElse(RecordStore.NOT_EXISTING);
             long sentMillis = wall.getAsLong();
-            long sentNanos = System.nanoTime();
+            long sentNanos = environment.nanoTime();
             return store.compareAndSet(name, version, bytes("at=" + sentMillis))
                     .thenCompose(outcome -> {
-                        long tookMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos);
+                        long tookMillis = TimeUnit.NANOSECONDS.toMillis(environment.nanoTime() - sentNanos);
                         if (!(outcome instanceof RecordOutcome.Applied applied) || tookMillis > SLOW_MILLIS) {
                             return CompletableFuture.completedFuture(null); // tried again later
                         }
@@ -145,10 +151,10 @@ final class NodeClocks implements AutoCloseable {
 
     /** Compares the clocks if the store does not report when it has stored a record. */
     private CompletableFuture<@Nullable RecordOutcome> askForTime(RecordStore store, RecordOutcome.Applied applied) {
-        long sentNanos = System.nanoTime();
+        long sentNanos = environment.nanoTime();
         return store.clockMillis().thenCompose(storeMillis -> {
             long aheadMillis = wall.getAsLong() - storeMillis;
-            long tookMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos);
+            long tookMillis = TimeUnit.NANOSECONDS.toMillis(environment.nanoTime() - sentNanos);
             if (storeMillis == VersionedRecord.UNKNOWN) {
                 close(); // a store that does not provide the time now never will
             } else if (tookMillis <= SLOW_MILLIS) {
@@ -166,7 +172,7 @@ final class NodeClocks implements AutoCloseable {
 
     private synchronized void compared(long base) {
         compared = true;
-        comparedNanos = System.nanoTime();
+        comparedNanos = environment.nanoTime();
         triedNanos = comparedNanos - RETRY_NANOS;
         baseMillis = base;
     }

@@ -2,14 +2,13 @@ package dev.handover.continuity;
 
 import dev.handover.NodeId;
 import dev.handover.coordination.RecordStore;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
-import dev.handover.timing.Timers;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -24,11 +23,19 @@ final class NodeProfiles implements Profiles.Source, AutoCloseable {
     private static final long LOOK_NANOS = 10 * SECOND_NANOS;
     private static final long PATIENCE_SECONDS = 5;
 
+    private final Environment environment;
     private final NodeId self;
     private final Contributions contributions;
-    private final Soon tick = new Soon(this::tick);
-    private final Object looking = new Object();
-    private final AtomicReference<@Nullable CompletableFuture<?>> nextLook = new AtomicReference<>();
+    private final Soon tick;
+
+    // Guarded by this:
+    /** The look that was asked for and has not begun. */
+    private @Nullable CompletableFuture<@Nullable Void> nextLook;
+    /** Whether a look is under way. A lock would not do, because the application's suppliers may wait. */
+    private boolean looking;
+    /** The profile of an earlier process, until the next look continues from it. */
+    private @Nullable Profile formerProfile;
+
     private volatile @Nullable Started started;
     private volatile @Nullable Profile own;
     private volatile boolean changed = true;
@@ -37,23 +44,22 @@ final class NodeProfiles implements Profiles.Source, AutoCloseable {
 
     private record Started(ProfileHost host, ProfileMaker maker, ProfileRecord record, ClusterView view) {}
 
-    NodeProfiles(NodeId self) {
+    NodeProfiles(Environment environment, NodeId self) {
+        this.environment = environment;
         this.self = self;
+        tick = new Soon(environment, this::tick);
         contributions = new Contributions(self);
     }
 
     /** Begins to publish. The first profile is made a second later, when the node has usually joined its groups. */
     void start(ProfileHost host, RecordStore records) {
-        ProfileMaker maker = new ProfileMaker(host, contributions);
-        ClusterView view = new ClusterView(host, () -> own);
+        ProfileMaker maker = new ProfileMaker(Platform.of(environment), host, contributions);
+        ClusterView view = new ClusterView(environment, host, () -> own);
         ProfileRecord record = new ProfileRecord(self, records, former -> {
             view.continueFrom(former);
-            Timers.SHARED.execute(
-                    () -> { // not on the store's thread, because a supplier may hold the lock
-                        synchronized (looking) {
-                            maker.continueFrom(former);
-                        }
-                    });
+            synchronized (this) {
+                formerProfile = former;
+            }
         });
         contributions.expiring(host);
         contributions.part(VersionRisks.SINCE, view::mixedSince);
@@ -86,9 +92,9 @@ final class NodeProfiles implements Profiles.Source, AutoCloseable {
             return;
         }
         tick.in(TICK_NANOS);
-        if (changed || System.nanoTime() - lookedNanos >= LOOK_NANOS) {
+        if (changed || environment.nanoTime() - lookedNanos >= LOOK_NANOS) {
             changed = false;
-            lookedNanos = System.nanoTime();
+            lookedNanos = environment.nanoTime();
             lookSoon(now);
             now.view().readHourly();
         } else {
@@ -96,31 +102,49 @@ final class NodeProfiles implements Profiles.Source, AutoCloseable {
         }
     }
 
-    private void look(Started now) {
-        synchronized (looking) {
-            nextLook.set(null);
-            own = now.maker().make();
+    /** Looks on another thread. Callers share a look that has not begun, so that one thread waits for a supplier. */
+    private CompletableFuture<?> lookSoon(Started now) {
+        CompletableFuture<@Nullable Void> looked;
+        synchronized (this) {
+            looked = nextLook == null ? new CompletableFuture<>() : nextLook;
+            nextLook = looked;
         }
-        publish(now);
+        beginLook(now);
+        return looked;
     }
 
-    /** Looks on another thread. Callers share a look that has not begun, so that few threads wait for a supplier. */
-    private CompletableFuture<?> lookSoon(Started now) {
-        CompletableFuture<@Nullable Void> looked = new CompletableFuture<>();
-        CompletableFuture<?> planned = nextLook.compareAndExchange(null, looked);
-        if (planned != null) {
-            return planned;
+    /** Begins the look that was asked for, unless another one is under way. */
+    private synchronized void beginLook(Started now) {
+        CompletableFuture<@Nullable Void> looked = nextLook;
+        if (looked != null && !looking) {
+            environment.timers().execute(() -> look(now, looked));
+            looking = true;
         }
-        Timers.SHARED.execute(() -> {
-            try {
-                look(now);
-                looked.complete(null);
-            } catch (RuntimeException e) {
-                LOG.warn("[{}] cannot make its profile", self, e);
-                looked.completeExceptionally(e);
+    }
+
+    private void look(Started now, CompletableFuture<@Nullable Void> looked) {
+        Profile former;
+        synchronized (this) {
+            nextLook = null;
+            former = formerProfile;
+            formerProfile = null;
+        }
+        try {
+            if (former != null) {
+                now.maker().continueFrom(former);
             }
-        });
-        return looked;
+            own = now.maker().make();
+            publish(now);
+            looked.complete(null);
+        } catch (RuntimeException e) {
+            LOG.warn("[{}] cannot make its profile", self, e);
+            looked.completeExceptionally(e);
+        } finally {
+            synchronized (this) {
+                looking = false;
+            }
+            beginLook(now);
+        }
     }
 
     private void publish(Started now) {
@@ -139,7 +163,7 @@ final class NodeProfiles implements Profiles.Source, AutoCloseable {
         CompletableFuture<?> read = now.view().read();
         CompletableFuture<?> looked = lookSoon(now);
         try {
-            CompletableFuture.allOf(read, looked).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            environment.get(CompletableFuture.allOf(read, looked), PATIENCE_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             if (!read.isDone()) {
                 now.view().failed("no answer within " + PATIENCE_SECONDS + " s");

@@ -11,7 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,12 +26,13 @@ final class ProfileMaker {
     /** Part with the history of the disk, which so outlasts restarts. */
     private static final String DISK = "handover.disk";
 
+    private final Platform platform;
     private final ProfileHost host;
     private final ProfileHost.Setup setup;
     private final Contributions contributions;
     private final Instant started;
     private final DiskTrend disk;
-    private final HeapMeter heapMeter = new HeapMeter();
+    private final Supplier<Optional<HeapUse>> heapMeter;
     private final HeapTrend heap;
     private final LagTrends lags;
     private final SiteRisks sites;
@@ -37,16 +40,15 @@ final class ProfileMaker {
     private @Nullable FileStore fileStore;
     private List<Risk> before = List.of();
 
-    ProfileMaker(ProfileHost host, Contributions contributions) {
+    ProfileMaker(Platform platform, ProfileHost host, Contributions contributions) {
+        this.platform = platform;
         this.host = host;
         this.contributions = contributions;
         setup = host.setup();
         started = Instant.ofEpochMilli(host.clockMillis());
         disk = new DiskTrend(setup.node(), setup.dataDirectory().toString(), setup.reserveBytes());
-        heap = new HeapTrend(
-                setup.node(),
-                ProcessHandle.current().pid(),
-                Runtime.getRuntime().maxMemory());
+        heapMeter = platform.newHeapMeter();
+        heap = new HeapTrend(setup.node(), platform.pid(), platform.maxHeapBytes());
         lags = new LagTrends(setup.adminOptions());
         sites = new SiteRisks(setup);
     }
@@ -62,7 +64,7 @@ final class ProfileMaker {
     /** Takes a sample for each trend, calls the suppliers, and returns the profile. */
     Profile make() {
         Instant now = Instant.ofEpochMilli(host.clockMillis());
-        Machine own = machine == null ? Machine.of(setup) : machine;
+        Machine own = machine == null ? platform.machine(setup) : machine;
         machine = own;
         before = risks(now);
         SortedMap<String, String> parts = contributions.presentParts();
@@ -112,7 +114,7 @@ final class ProfileMaker {
         } catch (IOException e) { // the logs report a disk that fails
             LOG.debug("[{}] the free space is not known: {}", setup.node(), e.toString());
         }
-        heapMeter.measure().flatMap(use -> heap.sample(now.toEpochMilli(), use)).ifPresent(risks::add);
+        heapMeter.get().flatMap(use -> heap.sample(now.toEpochMilli(), use)).ifPresent(risks::add);
         return risks.stream()
                 .sorted(Risk.WORST_FIRST)
                 .limit(MAX_RISKS)

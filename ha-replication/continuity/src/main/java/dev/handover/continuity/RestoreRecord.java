@@ -21,7 +21,7 @@ final class RestoreRecord {
 
     private RestoreRecord() {}
 
-    static Failover of(GroupId group, boolean rehearsal, Duration recovery, long lostEntries) {
+    static Failover of(GroupId group, boolean rehearsal, Instant now, Duration recovery, long lostEntries) {
         return new Failover(
                 Failure.RESTORED,
                 rehearsal,
@@ -29,7 +29,7 @@ final class RestoreRecord {
                 NODE,
                 NODE,
                 0,
-                Instant.now().truncatedTo(ChronoUnit.MILLIS),
+                now.truncatedTo(ChronoUnit.MILLIS),
                 new Measured(null, null, TimeUnit.NANOSECONDS.toMicros(recovery.toNanos()), 0, lostEntries),
                 "the newest state of the archive was restored, and served",
                 NODE);
@@ -46,7 +46,7 @@ final class RestoreRecord {
                             + " attempts; repeat the rehearsal"));
         }
         return records.read(FailoverRecorder.RECORD).thenCompose(found -> {
-            SharedRecord.Format<Book> format = Book.format(System.currentTimeMillis());
+            SharedRecord.Format<Book> format = Book.format(restored.at().toEpochMilli());
             Book book = found.map(VersionedRecord::content).map(format::decode).orElseGet(format::begin);
             if (book.failovers().anyMatch(known -> known.covers(restored))) {
                 // stored by an earlier attempt whose answer was lost

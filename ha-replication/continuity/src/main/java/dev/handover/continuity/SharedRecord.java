@@ -5,8 +5,8 @@ import dev.handover.Registration;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
-import dev.handover.timing.Timers;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -58,6 +58,7 @@ final class SharedRecord<T> implements AutoCloseable {
 
     private record Stored<T>(int version, T content) {}
 
+    private final Environment environment;
     private final NodeId self;
     private final String name;
     private final Format<T> format;
@@ -77,7 +78,8 @@ final class SharedRecord<T> implements AutoCloseable {
      *
      * @param changed called when {@link #offer} may have an effect again, on any thread
      */
-    SharedRecord(NodeId self, String name, Format<T> format, Runnable changed) {
+    SharedRecord(Environment environment, NodeId self, String name, Format<T> format, Runnable changed) {
+        this.environment = environment;
         this.self = self;
         this.name = name;
         this.format = format;
@@ -113,7 +115,7 @@ final class SharedRecord<T> implements AutoCloseable {
     synchronized void off(String reason) {
         unusable = reason;
         closed = true;
-        notifyAll();
+        environment.wakeAll(this);
     }
 
     /** Returns the stored content, if it is known. */
@@ -127,15 +129,15 @@ final class SharedRecord<T> implements AutoCloseable {
      * @throws IllegalStateException if the content is not known; the message has the reason
      */
     T get() {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(FIRST_ANSWER_MILLIS);
+        long deadline = environment.nanoTime() + TimeUnit.MILLISECONDS.toNanos(FIRST_ANSWER_MILLIS);
         synchronized (this) {
             while (!answered && !closed) {
-                long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
+                long left = deadline - environment.nanoTime();
                 if (left <= 0) {
                     break;
                 }
                 try {
-                    wait(left);
+                    environment.waitOn(this, left);
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     break;
@@ -205,14 +207,15 @@ final class SharedRecord<T> implements AutoCloseable {
                 return;
             }
         }
-        Timers.SHARED.after(delay, TimeUnit.MILLISECONDS, () -> store.read(name).whenComplete((found, failure) -> {
-            if (found == null) {
-                readAgain();
-            } else {
-                take(found);
-                done(null);
-            }
-        }));
+        environment.timers().after(delay, TimeUnit.MILLISECONDS, () -> store.read(name)
+                .whenComplete((found, failure) -> {
+                    if (found == null) {
+                        readAgain();
+                    } else {
+                        take(found);
+                        done(null);
+                    }
+                }));
     }
 
     private void done(@Nullable Stored<T> now) {
@@ -248,7 +251,7 @@ final class SharedRecord<T> implements AutoCloseable {
             stored = now;
             unusable = now == null ? problem : unusable;
             answered = true;
-            notifyAll();
+            environment.wakeAll(this);
         }
     }
 
@@ -260,7 +263,7 @@ final class SharedRecord<T> implements AutoCloseable {
             closed = true;
             registration = watch;
             watch = null;
-            notifyAll();
+            environment.wakeAll(this);
         }
         if (registration != null) {
             registration.close();

@@ -1,7 +1,7 @@
 package dev.handover.continuity;
 
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
-import dev.handover.timing.Timers;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
@@ -11,6 +11,7 @@ import org.slf4j.Logger;
 final class Soon implements Runnable, AutoCloseable {
     private static final Logger LOG = Loggers.of(Soon.class);
 
+    private final Environment environment;
     private final Runnable task;
     // Guarded by this: when the task is due, if it is planned.
     private long dueNanos;
@@ -18,7 +19,8 @@ final class Soon implements Runnable, AutoCloseable {
     private boolean planned;
     private boolean closed;
 
-    Soon(Runnable task) {
+    Soon(Environment environment, Runnable task) {
+        this.environment = environment;
         this.task = task;
     }
 
@@ -28,14 +30,14 @@ final class Soon implements Runnable, AutoCloseable {
             return;
         }
         synchronized (this) {
-            long at = System.nanoTime() + delayNanos;
+            long at = environment.nanoTime() + delayNanos;
             if (closed || planned && dueNanos - at <= 0) {
                 return;
             }
             planned = true;
             dueNanos = at;
         }
-        Timers.SHARED.after(delayNanos, TimeUnit.NANOSECONDS, this);
+        environment.timers().after(delayNanos, TimeUnit.NANOSECONDS, this);
     }
 
     /** Called by the timer. */

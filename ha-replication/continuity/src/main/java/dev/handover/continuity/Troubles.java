@@ -138,13 +138,13 @@ final class Troubles {
     }
 
     /** Records that the breaker of a guard has opened or closed. */
-    synchronized void breaker(String guard, boolean open, Instant at, String detail) {
-        toggle(Kind.BREAKER, guard, open, at, System.nanoTime(), null, detail);
+    synchronized void breaker(String guard, boolean open, Instant at, long nowNanos, String detail) {
+        toggle(Kind.BREAKER, guard, open, at, nowNanos, null, detail);
     }
 
     /** Records that an error budget has begun or ceased to burn. */
-    synchronized void budget(String name, boolean burns, Instant at, String detail) {
-        toggle(Kind.BUDGET, name, burns, at, System.nanoTime(), null, detail);
+    synchronized void budget(String name, boolean burns, Instant at, long nowNanos, String detail) {
+        toggle(Kind.BUDGET, name, burns, at, nowNanos, null, detail);
     }
 
     /** Ends the troubles of a group that the node has left, because it can no longer observe them. */

@@ -122,7 +122,9 @@ class BookTest {
         return export.lines().map(String::strip).toList();
     }
 
-    /** In a rolling upgrade, nodes write behind records of a later release: of an unknown kind, and with other fields. */
+    /**
+     * In a rolling upgrade, nodes write behind records of a later release: of an unknown kind, and with other fields.
+     */
     @Example
     void shouldWriteBehindRecordsThatItDoesNotKnow() {
         Failover known = killed(2, Duration.ofMillis(30), 0, AT);
@@ -298,12 +300,18 @@ class BookTest {
         return book.with(fields, null)
                 .with(
                         DrillLog.ended(
-                                failover.group(),
+                                new DrillReport(
+                                        DrillKind.EXIT,
+                                        failover.group(),
+                                        1,
+                                        AT,
+                                        DrillReport.Outcome.PASSED,
+                                        null,
+                                        null,
+                                        null,
+                                        ""),
                                 failover.observer(),
-                                1,
-                                DrillKind.EXIT,
-                                DrillReport.Outcome.PASSED,
-                                ""),
+                                AT.toEpochMilli()),
                         null);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.internal.Environment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -136,7 +137,7 @@ class CallerReadsTest {
     @Test
     void shouldKeepWhatWasMeasuredOverARestart(@TempDir Path directory) {
         GroupId orders = GroupId.of("orders");
-        AvailabilityFile before = new AvailabilityFile(NodeId.of("a"), directory);
+        AvailabilityFile before = new AvailabilityFile(Environment.SYSTEM, NodeId.of("a"), directory);
         GroupReads first = new GroupReads(SECOND, before.meter(orders));
         for (int second = 0; second < 90; second++) {
             if (second != 30) {
@@ -146,7 +147,8 @@ class CallerReadsTest {
         Availability kept = first.availability().orElseThrow();
         before.close(Map.of(orders, first));
 
-        GroupReads next = new GroupReads(SECOND, new AvailabilityFile(NodeId.of("a"), directory).meter(orders));
+        GroupReads next = new GroupReads(
+                SECOND, new AvailabilityFile(Environment.SYSTEM, NodeId.of("a"), directory).meter(orders));
         assertThat(next.availability()).contains(kept);
         for (int second = 100; second < 180; second++) {
             read(next, second * 1000L, second * 1000L + 1);
@@ -170,31 +172,34 @@ class CallerReadsTest {
             read(first, second * 1000L, second * 1000L + 1);
         }
         Instant since = first.availability().orElseThrow().since();
-        new AvailabilityFile(NodeId.of("a"), directory).close(Map.of(orders, first));
+        new AvailabilityFile(Environment.SYSTEM, NodeId.of("a"), directory).close(Map.of(orders, first));
 
         CallerReads reads = new CallerReads(
+                Environment.SYSTEM,
                 group -> CompletableFuture.completedFuture(""),
                 Duration.ofSeconds(1),
-                new AvailabilityFile(NodeId.of("a"), directory));
+                new AvailabilityFile(Environment.SYSTEM, NodeId.of("a"), directory));
         reads.watch(List.of(orders));
         assertThat(reads.found(orders).availability())
                 .hasValueSatisfying(found -> assertThat(found.since()).isEqualTo(since));
         reads.watch(List.of());
         reads.close();
 
-        assertThat(new AvailabilityFile(NodeId.of("a"), directory).meter(orders).now())
+        assertThat(new AvailabilityFile(Environment.SYSTEM, NodeId.of("a"), directory)
+                        .meter(orders)
+                        .now())
                 .hasValueSatisfying(found -> assertThat(found.since()).isEqualTo(since));
     }
 
     @Test
     void shouldMeasureAnewIfTheFileIsDamaged(@TempDir Path directory) throws IOException {
         Files.writeString(directory.resolve("_availability"), "format=1\n{\"group\":\"orders\"}\n");
-        assertThat(new AvailabilityFile(NodeId.of("a"), directory)
+        assertThat(new AvailabilityFile(Environment.SYSTEM, NodeId.of("a"), directory)
                         .meter(GroupId.of("orders"))
                         .now())
                 .isEmpty();
         Files.writeString(directory.resolve("_availability"), "\0\0\0");
-        assertThat(new AvailabilityFile(NodeId.of("a"), directory)
+        assertThat(new AvailabilityFile(Environment.SYSTEM, NodeId.of("a"), directory)
                         .meter(GroupId.of("orders"))
                         .now())
                 .isEmpty();

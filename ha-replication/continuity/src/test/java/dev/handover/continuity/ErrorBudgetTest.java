@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import dev.handover.NodeId;
 import dev.handover.continuity.ErrorBudget.State;
 import dev.handover.guard.Guard;
+import dev.handover.internal.Environment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ class ErrorBudgetTest {
 
     @BeforeEach
     void start() {
-        budgets = new Budgets(A, directory, changed -> alarms.add(changed.state()));
+        budgets = new Budgets(Environment.SYSTEM, A, directory, changed -> alarms.add(changed.state()));
         budgets.clock(millis::get);
     }
 
@@ -222,7 +223,8 @@ class ErrorBudgetTest {
             byte[] damaged = whole.clone();
             damaged[i] = (byte) (random.nextBoolean() ? '0' + random.nextInt(11) : random.nextInt(256));
             Files.write(file, damaged);
-            BurnRates rates = new BudgetFile(A, directory).read("orders", 0.001, millis.get() / 60_000);
+            BurnRates rates =
+                    new BudgetFile(Environment.SYSTEM, A, directory).read("orders", 0.001, millis.get() / 60_000);
             rates.add(1, 0);
             assertThat(rates.left()).isLessThanOrEqualTo(1);
         }

@@ -9,6 +9,7 @@ import dev.handover.continuity.ActionReport.Outcome;
 import dev.handover.continuity.Trouble.Kind;
 import dev.handover.coordination.InMemoryRecords;
 import dev.handover.coordination.RecordStore;
+import dev.handover.internal.Environment;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -39,8 +40,8 @@ class ActionsTest {
     private final ExecutorService nodes = Executors.newCachedThreadPool();
     private volatile boolean isReachable = true;
     private final RecordStore records = new InMemoryRecords(storeThread).connect(() -> isReachable);
-    private final DrillStore drills = new DrillStore(records, null);
-    private final ActionStore store = new ActionStore(A, records, SCOPE);
+    private final DrillStore drills = new DrillStore(Environment.SYSTEM, records, null);
+    private final ActionStore store = new ActionStore(Environment.SYSTEM, A, records, SCOPE);
     private final AtomicLong millis = new AtomicLong(1_800_000_000_000L);
     private final List<Incident> incidents = new CopyOnWriteArrayList<>();
     private final List<String> ran = new CopyOnWriteArrayList<>();
@@ -56,7 +57,7 @@ class ActionsTest {
                 () -> isStopped,
                 millis::get,
                 () -> TimeUnit.MILLISECONDS.toNanos(millis.get()));
-        return new Actions(node, records, SCOPE, sources);
+        return new Actions(Environment.SYSTEM, node, records, SCOPE, sources);
     }
 
     @AfterEach

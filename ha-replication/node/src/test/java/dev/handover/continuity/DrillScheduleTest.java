@@ -8,6 +8,7 @@ import dev.handover.Tier;
 import dev.handover.continuity.Failover.Measured;
 import dev.handover.coordination.InMemoryRecords;
 import dev.handover.coordination.RecordStore;
+import dev.handover.internal.Environment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,7 +40,7 @@ class DrillScheduleTest {
 
     private final ExecutorService executor = Executors.newSingleThreadExecutor();
     private final RecordStore records = new InMemoryRecords(executor).connect(() -> true);
-    private final DrillStore store = new DrillStore(records, null);
+    private final DrillStore store = new DrillStore(Environment.SYSTEM, records, null);
     private final Map<GroupId, NodeId> leaders = new ConcurrentHashMap<>(Map.of(BILLING, A, ORDERS, A, STOCK, B));
     private final Map<GroupId, NodeId> missing = new ConcurrentHashMap<>();
     private final List<GroupId> drilled = new ArrayList<>();
@@ -123,9 +124,9 @@ class DrillScheduleTest {
     /** As it is when the process of a node has just begun. */
     private DrillSchedule started(NodeId node, String window) {
         Host host = new Host(node);
-        Drills drills = new Drills(records, SCOPE, host, DrillOptions.DEFAULTS, Optional::empty);
+        Drills drills = new Drills(Environment.SYSTEM, records, SCOPE, host, DrillOptions.DEFAULTS, Optional::empty);
         opened.add(drills);
-        return new DrillSchedule(drills, store, host, DrillWindow.parse(window));
+        return new DrillSchedule(Environment.SYSTEM, drills, store, host, DrillWindow.parse(window));
     }
 
     @Test

@@ -11,6 +11,7 @@ import dev.handover.continuity.DrillReport.Outcome;
 import dev.handover.continuity.Failover.Measured;
 import dev.handover.coordination.InMemoryRecords;
 import dev.handover.coordination.RecordStore;
+import dev.handover.internal.Environment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ class DrillsTest {
     private final InMemoryRecords stored = new InMemoryRecords(executor);
     private volatile boolean isReachable = true;
     private final RecordStore records = stored.connect(() -> isReachable);
-    private final DrillStore store = new DrillStore(records, null);
+    private final DrillStore store = new DrillStore(Environment.SYSTEM, records, null);
     private final List<Drills> opened = new ArrayList<>();
 
     @AfterEach
@@ -133,7 +134,7 @@ class DrillsTest {
     }
 
     private Drills drills(Host host, DrillOptions options) {
-        Drills drills = new Drills(records, SCOPE, host, options, Optional::empty);
+        Drills drills = new Drills(Environment.SYSTEM, records, SCOPE, host, options, Optional::empty);
         opened.add(drills);
         return drills;
     }
@@ -157,7 +158,7 @@ class DrillsTest {
 
     @Test
     void shouldAcknowledgeAnActionThatFailedTwice() throws Exception {
-        ActionStore actions = new ActionStore(B, records, SCOPE);
+        ActionStore actions = new ActionStore(Environment.SYSTEM, B, records, SCOPE);
         for (String id : List.of("first", "second")) {
             ActionReport report = new ActionReport(
                     "recycle", Trouble.Kind.STORE, "", id, B, Instant.EPOCH, ActionReport.Outcome.FAILED, "");
@@ -362,7 +363,7 @@ class DrillsTest {
         Host host = new Host(A);
         DrillWindow window = DrillWindow.parse("TUE-THU 10:00-16:00 UTC");
         Drills drills = drills(host);
-        DrillSchedule schedule = new DrillSchedule(drills, store, host, window);
+        DrillSchedule schedule = new DrillSchedule(Environment.SYSTEM, drills, store, host, window);
         Instant tuesday = Instant.parse("2031-05-06T10:00:00Z");
 
         assertThat(schedule.look(tuesday.minusSeconds(1))).isFalse();

@@ -3,7 +3,7 @@ package dev.handover.metrics;
 import dev.handover.Registration;
 import dev.handover.continuity.ErrorBudget;
 import dev.handover.replication.HaNode;
-import dev.handover.timing.Timers;
+import dev.handover.replication.internal.NodeEnvironments;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -42,7 +42,7 @@ final class BudgetMeters {
     static Registration start(HaNode node, MeterRegistry registry) {
         BudgetMeters meters = new BudgetMeters(node, registry);
         meters.look();
-        Registration timer = Timers.SHARED.every(LOOK_SECONDS, TimeUnit.SECONDS, meters::look);
+        Registration timer = NodeEnvironments.of(node).timers().every(LOOK_SECONDS, TimeUnit.SECONDS, meters::look);
         return () -> {
             timer.close();
             meters.close();

@@ -8,6 +8,7 @@ import dev.handover.continuity.Incident;
 import dev.handover.continuity.Proof;
 import dev.handover.continuity.Risk;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.internal.NodeEnvironments;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -44,7 +45,13 @@ final class ContinuityMeters {
                         return last == null || proof.recovery() == null
                                 ? Double.NaN
                                 : Math.max(
-                                        0, Duration.between(last, Instant.now()).toMillis() / MILLIS_PER_SECOND);
+                                        0,
+                                        Duration.between(
+                                                                last,
+                                                                NodeEnvironments.of(it)
+                                                                        .now())
+                                                        .toMillis()
+                                                / MILLIS_PER_SECOND);
                     })));
             meters.add(gauge(
                     HandoverMeter.PROOF_GOOD,

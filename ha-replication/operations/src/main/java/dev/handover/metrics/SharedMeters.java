@@ -1,13 +1,14 @@
 package dev.handover.metrics;
 
 import dev.handover.GroupId;
+import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.internal.NodeEnvironments;
 import dev.handover.shared.SharedState;
 import dev.handover.shared.SharedStatus;
 import dev.handover.shared.SharedStatus.LockStatus;
 import dev.handover.shared.SharedStatus.MapStatus;
-import dev.handover.timing.Timers;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -44,6 +45,7 @@ final class SharedMeters {
     private record Owned(String name, double seconds, int waiting) {}
 
     private final HaNode node;
+    private final Environment environment;
     private final MeterRegistry registry;
     private final GroupId group;
     private final List<Meter> totals = new ArrayList<>();
@@ -54,6 +56,7 @@ final class SharedMeters {
 
     private SharedMeters(HaNode node, MeterRegistry registry, Tags tags, SharedStatus first) {
         this.node = node;
+        environment = NodeEnvironments.of(node);
         this.registry = registry;
         group = first.group();
         status = first;
@@ -97,8 +100,8 @@ final class SharedMeters {
     }
 
     private void show(SharedStatus now) {
-        Timers.SHARED.after(SAMPLE_MILLIS, TimeUnit.MILLISECONDS, this::sample); // first: the registry may throw
-        long nanos = System.nanoTime();
+        environment.timers().after(SAMPLE_MILLIS, TimeUnit.MILLISECONDS, this::sample); // first: the registry may throw
+        long nanos = environment.nanoTime();
         maps.update(
                 now.maps().stream().collect(Collectors.toMap(MapStatus::name, map -> map)),
                 now.maps().size() == now.totalMaps(),
@@ -121,7 +124,7 @@ final class SharedMeters {
     }
 
     private Map<String, Owned> owned(SharedStatus now) {
-        long millis = node.log(group).map(ReplicatedLog::timeMillis).orElseGet(System::currentTimeMillis);
+        long millis = node.log(group).map(ReplicatedLog::timeMillis).orElseGet(environment::currentTimeMillis);
         Map<String, Owned> owned = new HashMap<>();
         for (LockStatus lock : now.locks()) {
             if (lock.owner().equals(node.id())) {

@@ -23,10 +23,10 @@ final class OpsArchives {
     private OpsArchives() {}
 
     /** Returns one item for each group that this node archives. */
-    static List<OpsItem> items(HaNode node) {
+    static List<OpsItem> items(HaNode node, Instant now) {
         return node.groups().stream()
                 .map(group -> node.archiveStatus(group)
-                        .map(status -> OpsSites.follows(node, group) ? paused(group) : item(status))
+                        .map(status -> OpsSites.follows(node, group) ? paused(group) : item(status, now))
                         .orElse(null))
                 .filter(Objects::nonNull)
                 .toList();
@@ -36,7 +36,7 @@ final class OpsArchives {
         return new OpsItem(KIND, group.value(), OpsLevel.OK, "not written while this site follows", new TreeMap<>());
     }
 
-    static OpsItem item(ArchiveStatus status) {
+    static OpsItem item(ArchiveStatus status, Instant now) {
         SortedMap<String, Double> figures = new TreeMap<>();
         Long behind = status.behind();
         if (behind != null) {
@@ -47,7 +47,7 @@ final class OpsArchives {
         }
         Instant since = status.restorableSince();
         Instant until = status.completeUntil();
-        boolean late = until == null || until.isBefore(Instant.now().minus(LATE));
+        boolean late = until == null || until.isBefore(now.minus(LATE));
         String unknown = status.problem().isEmpty() ? "not restorable yet" : "not known whether it is restorable";
         String state = since == null ? unknown : "restorable since " + TIME.format(since);
         if (since != null && until != null && late) {

@@ -39,7 +39,7 @@ final class OpsContinuity {
     private OpsContinuity() {}
 
     /** Returns all items; empty while the records are not known. */
-    static List<OpsItem> items(Continuity continuity) {
+    static List<OpsItem> items(Continuity continuity, Instant now) {
         List<OpsItem> items = new ArrayList<>();
         continuity
                 .automaticActionsStopped()
@@ -51,7 +51,7 @@ final class OpsContinuity {
         }
         continuity.knownRisks().ifPresent(risks -> items.addAll(items(risks)));
         continuity.knownProofs().forEach(proof -> items.add(item(proof)));
-        Instant now = Instant.now();
+
         continuity.knownIncidents().stream().limit(MAX_INCIDENTS).forEach(incident -> items.add(item(incident, now)));
         continuity.knownGroups().stream()
                 .filter(group -> group.failures() > 0 || group.availability() != null)

@@ -1,18 +1,18 @@
 package dev.handover.ops;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.HandoverException;
 import dev.handover.Role;
+import dev.handover.internal.ApplicationFutures;
+import dev.handover.internal.Environment;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
-import dev.handover.timing.Timers;
+import dev.handover.replication.internal.NodeEnvironments;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -59,25 +58,21 @@ public final class OpsHealth {
     private record Confirmation(long beganNanos, CompletableFuture<?> done) {}
 
     private final HaNode node;
+    private final Environment environment;
     private final Map<String, LeadershipSource> elections;
     private final Duration confirmTimeout;
     private final long timeoutNanos;
     private final long reuseNanos;
-    private final LongSupplier clock;
+
     private final Map<String, Confirmation> shared = new ConcurrentHashMap<>();
 
-    OpsHealth(
-            HaNode node,
-            Map<String, LeadershipSource> elections,
-            Duration confirmTimeout,
-            Duration reuse,
-            LongSupplier clock) {
+    OpsHealth(HaNode node, Map<String, LeadershipSource> elections, Duration confirmTimeout, Duration reuse) {
         this.node = node;
         this.elections = elections;
         this.confirmTimeout = confirmTimeout;
         timeoutNanos = confirmTimeout.toNanos();
         reuseNanos = reuse.toNanos();
-        this.clock = clock;
+        environment = NodeEnvironments.of(node);
     }
 
     /**
@@ -99,7 +94,7 @@ public final class OpsHealth {
                     () -> situation(log));
         }
         LeadershipSource election = wanted == null ? null : elections.get(wanted);
-        return election == null ? unknown(wanted, names) : completedFuture(answer(election.current()));
+        return election == null ? unknown(wanted, names) : completed(answer(election.current()));
     }
 
     /**
@@ -165,7 +160,7 @@ public final class OpsHealth {
     public CompletableFuture<Answer> ready(@Nullable String name) {
         String outage = node.continuity().dependencies().outage().orElse(null);
         if (outage != null) {
-            return completedFuture(new Answer(false, outage));
+            return completed(new Answer(false, outage));
         }
         if (name != null) {
             ReplicatedLog log = log(name);
@@ -176,7 +171,7 @@ public final class OpsHealth {
             node.log(group).ifPresent(log -> all.add(ready(log)));
         }
         if (all.isEmpty()) {
-            return completedFuture(
+            return completed(
                     elections.isEmpty()
                             ? new Answer(false, "node " + node.id() + " has joined no group")
                             : new Answer(true, "elections: " + elections.keySet()));
@@ -201,6 +196,10 @@ public final class OpsHealth {
                 () -> situation(log));
     }
 
+    private CompletableFuture<Answer> completed(Answer answer) {
+        return ApplicationFutures.completed(environment, answer);
+    }
+
     private static Answer both(Answer one, Answer other) {
         if (one.ok() != other.ok()) {
             return one.ok() ? other : one;
@@ -222,7 +221,7 @@ public final class OpsHealth {
             Supplier<String> yes) {
         String refusal = fault.get();
         if (refusal != null) {
-            return completedFuture(new Answer(false, refusal));
+            return completed(new Answer(false, refusal));
         }
         Confirmation confirmed = confirmation(key, confirmation);
         return confirmed.done.handle((result, failure) -> {
@@ -230,7 +229,7 @@ public final class OpsHealth {
             if (failure != null || now != null) {
                 return new Answer(false, now != null ? now : yes.get() + ": not confirmed: " + reason(failure));
             }
-            long age = clock.getAsLong() - confirmed.beganNanos;
+            long age = environment.nanoTime() - confirmed.beganNanos;
             return age > timeoutNanos + reuseNanos
                     ? new Answer(
                             false,
@@ -242,10 +241,11 @@ public final class OpsHealth {
 
     private Confirmation confirmation(String key, Supplier<CompletableFuture<?>> begin) {
         return shared.compute(key, (same, last) -> {
-            long now = clock.getAsLong();
+            long now = environment.nanoTime();
             return last != null && now - last.beganNanos <= reuseNanos
                     ? last
-                    : new Confirmation(now, Timers.SHARED.orTimeout(begin.get(), timeoutNanos, TimeUnit.NANOSECONDS));
+                    : new Confirmation(
+                            now, environment.timers().orTimeout(begin.get(), timeoutNanos, TimeUnit.NANOSECONDS));
         });
     }
 
@@ -286,7 +286,7 @@ public final class OpsHealth {
     }
 
     private CompletableFuture<Answer> unknown(@Nullable String name, Set<String> names) {
-        return completedFuture(new Answer(
+        return completed(new Answer(
                 false,
                 name == null
                         ? "node " + node.id() + " has " + names + ": choose one with ?group="

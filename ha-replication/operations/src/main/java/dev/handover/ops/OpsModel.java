@@ -9,6 +9,8 @@ import dev.handover.Role;
 import dev.handover.continuity.Dependencies;
 import dev.handover.event.HaEvent;
 import dev.handover.guard.GuardRegistry;
+import dev.handover.internal.ApplicationFutures;
+import dev.handover.internal.Environment;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.leadership.Pausable;
@@ -17,11 +19,11 @@ import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.TransferResult;
+import dev.handover.replication.internal.NodeEnvironments;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import dev.handover.takeover.bluegreen.SwitchPlan;
 import dev.handover.takeover.partition.Partitions;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -35,9 +37,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -66,11 +65,11 @@ public final class OpsModel implements AutoCloseable {
     public static final int MAX_EVENTS = 200;
 
     private static final Logger LOG = Loggers.of(OpsModel.class);
-    private static final long SAMPLE_MILLIS = 1000;
-    private static final long COALESCE_MILLIS = 50;
+
     private static final int MAX_ITEMS = 500;
 
     private final HaNode node;
+    private final Environment environment;
     private final OpsHealth health;
     private final Timeline timeline = new Timeline(MAX_EVENTS);
     private final Map<GroupId, History> histories = new TreeMap<>();
@@ -80,10 +79,10 @@ public final class OpsModel implements AutoCloseable {
     private final Map<String, OpsService> services = new ConcurrentSkipListMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final AtomicLong version = new AtomicLong();
-    private final ScheduledThreadPoolExecutor thread;
+    private final Sampler sampler;
     private final Registration events;
-    private final Pauses pauses = new Pauses(System.nanoTime());
-    private boolean told;
+    private final Pauses pauses;
+
     /** Node ids that are used twice, as of the last sample. Used only by the model's thread. */
     private Set<NodeId> duplicates = Set.of();
 
@@ -92,16 +91,12 @@ public final class OpsModel implements AutoCloseable {
 
     private OpsModel(HaNode node, Duration confirmTimeout, Duration reuse) {
         this.node = node;
-        health = new OpsHealth(node, elections, confirmTimeout, reuse, System::nanoTime);
-        thread = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread created = new Thread(task, node.id() + "-ops");
-            created.setDaemon(true);
-            return created;
-        });
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        thread.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
+        environment = NodeEnvironments.of(node);
+        pauses = new Pauses(environment.nanoTime());
+        health = new OpsHealth(node, elections, confirmTimeout, reuse);
+        sampler = new Sampler(environment, node.id(), this::tick, this::tell);
         events = node.events().subscribe(this::accept);
-        thread.scheduleWithFixedDelay(this::tick, 0, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
+        sampler.start();
     }
 
     /**
@@ -219,7 +214,7 @@ public final class OpsModel implements AutoCloseable {
 
     /** Adds a line to the timeline, such as a switch of versions. {@code millis} is its duration, or null. */
     public void report(OpsLevel level, String kind, String subject, String text, @Nullable Double millis) {
-        timeline.add(Instant.now(), level, kind, subject, text, millis);
+        timeline.add(environment.now(), level, kind, subject, text, millis);
         changed();
     }
 
@@ -234,7 +229,7 @@ public final class OpsModel implements AutoCloseable {
 
     /** Returns the current state. */
     public OpsSnapshot snapshot() {
-        long paused = pauses.look(System.nanoTime());
+        long paused = pauses.look(environment.nanoTime());
         List<OpsGroup> groups = new ArrayList<>();
         for (GroupId group : node.groups()) {
             node.status(group).ifPresent(status -> groups.add(shown(group, status)));
@@ -256,15 +251,15 @@ public final class OpsModel implements AutoCloseable {
         services.values().forEach(service -> shown.add(service.item()));
         shown.addAll(OpsSharedStates.items(node));
         shown.addAll(OpsOutboxes.items(node));
-        shown.addAll(OpsArchives.items(node));
+        shown.addAll(OpsArchives.items(node, environment.now()));
         shown.addAll(OpsSites.items(node));
         shown.addAll(OpsBudgets.items(node.continuity()));
         shown.addAll(DrillActions.items(node));
-        shown.addAll(OpsContinuity.items(node.continuity()));
+        shown.addAll(OpsContinuity.items(node.continuity(), environment.now()));
         List<OpsElection> known = new ArrayList<>();
         elections.forEach((name, source) -> known.add(shown(name, source)));
         return new OpsSnapshot(
-                Instant.now(),
+                environment.now(),
                 node.id().value(),
                 version.get(),
                 groups,
@@ -303,7 +298,7 @@ public final class OpsModel implements AutoCloseable {
                     "not confirmed: the confirmation is '" + confirmation + "', not '" + subject + "'");
         }
         LOG.info("{}/{} an operator requests {} to {}", subject, node.id(), name, target);
-        return handler.run().apply(target).toCompletableFuture();
+        return ApplicationFutures.of(environment, handler.run().apply(target));
     }
 
     /** Ends the thread and all calls of listeners. Closing twice has no effect. */
@@ -311,7 +306,7 @@ public final class OpsModel implements AutoCloseable {
     public void close() {
         events.close();
         listeners.clear();
-        thread.shutdownNow();
+        sampler.close();
     }
 
     private List<OpsHandler> handlers() {
@@ -338,7 +333,7 @@ public final class OpsModel implements AutoCloseable {
         }
         elections.forEach((name, source) -> {
             if (source instanceof Pausable pausable) {
-                all.addAll(OpsPauses.of(name, pausable));
+                all.addAll(OpsPauses.of(environment, name, pausable));
             }
         });
         services.values().forEach(service -> all.addAll(service.handlers()));
@@ -377,23 +372,10 @@ public final class OpsModel implements AutoCloseable {
     /** Calls the listeners soon, once for all changes until then. */
     private void changed() {
         version.incrementAndGet();
-        synchronized (this) {
-            if (told || thread.isShutdown()) {
-                return;
-            }
-            told = true;
-        }
-        try {
-            thread.schedule(this::tell, COALESCE_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("{}: closed meanwhile", node.id(), e);
-        }
+        sampler.changed();
     }
 
     private void tell() {
-        synchronized (this) {
-            told = false;
-        }
         for (Runnable listener : listeners) {
             try {
                 listener.run();
@@ -409,7 +391,7 @@ public final class OpsModel implements AutoCloseable {
         now.forEach((id, detail) -> {
             if (!duplicates.contains(id)) {
                 timeline.add(
-                        Instant.now(),
+                        environment.now(),
                         OpsLevel.BAD,
                         "node id",
                         id.value(),
@@ -427,7 +409,7 @@ public final class OpsModel implements AutoCloseable {
             outage = now.isPresent();
             String text = now.map(reason -> "not ready: " + reason).orElse("nothing critical is known to be down");
             timeline.add(
-                    Instant.now(),
+                    environment.now(),
                     outage ? OpsLevel.BAD : OpsLevel.OK,
                     "dependency",
                     node.id().value(),
@@ -437,7 +419,7 @@ public final class OpsModel implements AutoCloseable {
     }
 
     private void tick() {
-        long now = System.nanoTime();
+        long now = environment.nanoTime();
         pauses.look(now);
         reportDuplicates();
         synchronized (histories) {

@@ -1,5 +1,6 @@
 package dev.handover.ops;
 
+import dev.handover.internal.Environment;
 import dev.handover.leadership.Pausable;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,20 +23,20 @@ final class OpsPauses {
 
     private OpsPauses() {}
 
-    static List<OpsHandler> of(String name, Pausable source) {
+    static List<OpsHandler> of(Environment environment, String name, Pausable source) {
         OpsHandler pause = new OpsHandler(
                 new OpsAction(
                         "pause", name, NAMES, "leaves the election without a leader for this time; 10m by default"),
-                target -> pause(source, target));
+                target -> pause(source, target, environment.now()));
         OpsHandler resume = new OpsHandler(
                 new OpsAction("resume", name, List.of(), "ends the operators' pause"),
                 target -> source.resume(OWNER).thenApply(done -> "the pause has ended"));
         return source.paused().isEmpty() ? List.of(pause) : List.of(pause, resume);
     }
 
-    private static CompletionStage<String> pause(Pausable source, @Nullable String target) {
-        Instant end = Instant.now()
-                .plus(Objects.requireNonNull(TIMES.get(target == null ? SHORT : target), "one of the targets"));
+    private static CompletionStage<String> pause(Pausable source, @Nullable String target, Instant now) {
+        Instant end =
+                now.plus(Objects.requireNonNull(TIMES.get(target == null ? SHORT : target), "one of the targets"));
         return source.pause(OWNER, "requested by an operator", end)
                 .thenApply(done -> "there is no leader until " + end);
     }

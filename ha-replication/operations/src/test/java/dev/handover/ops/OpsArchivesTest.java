@@ -13,8 +13,18 @@ class OpsArchivesTest {
     private static final Instant SINCE = Instant.parse("2026-12-01T10:14:58Z");
 
     private static OpsItem item(Long behind, Duration age, int damaged, String problem) {
-        return OpsArchives.item(new ArchiveStatus(
-                GroupId.of("orders"), true, 7, behind, SINCE, Instant.now().minus(age), damaged, problem, age));
+        return OpsArchives.item(
+                new ArchiveStatus(
+                        GroupId.of("orders"),
+                        true,
+                        7,
+                        behind,
+                        SINCE,
+                        Instant.now().minus(age),
+                        damaged,
+                        problem,
+                        age),
+                Instant.now());
     }
 
     @Test
@@ -39,7 +49,7 @@ class OpsArchivesTest {
     void shouldNotSayThatNothingCanBeRestoredWhenTheStoreHasNotAnswered() {
         ArchiveStatus unknown = new ArchiveStatus(
                 GroupId.of("orders"), false, 0, null, null, null, 0, "connection refused", Duration.ofMinutes(1));
-        assertThat(OpsArchives.item(unknown).state())
+        assertThat(OpsArchives.item(unknown, Instant.now()).state())
                 .isEqualTo("not known whether it is restorable: connection refused");
     }
 }
