@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 final class NodeProfiles implements Profiles.Source, AutoCloseable {
     private static final Logger LOG = Loggers.of(NodeProfiles.class);
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long TICK_NANOS = 2 * SECOND_NANOS;
+    private static final long RETRY_NANOS = 2 * SECOND_NANOS;
     private static final long LOOK_NANOS = 10 * SECOND_NANOS;
     private static final long PATIENCE_SECONDS = 5;
 
@@ -91,13 +91,15 @@ final class NodeProfiles implements Profiles.Source, AutoCloseable {
         if (now == null) {
             return;
         }
-        tick.in(TICK_NANOS);
-        if (changed || environment.nanoTime() - lookedNanos >= LOOK_NANOS) {
+        long untilLook = LOOK_NANOS - (environment.nanoTime() - lookedNanos);
+        if (changed || untilLook <= 0) {
             changed = false;
             lookedNanos = environment.nanoTime();
+            tick.in(LOOK_NANOS);
             lookSoon(now);
             now.view().readHourly();
         } else {
+            tick.in(untilLook);
             publish(now); // the last write may have failed
         }
     }
@@ -149,8 +151,12 @@ final class NodeProfiles implements Profiles.Source, AutoCloseable {
 
     private void publish(Started now) {
         Profile profile = own;
-        if (profile != null && started != null && now.host().isRegistered()) {
-            now.record().offer(profile);
+        boolean isStored = profile != null
+                && started != null
+                && now.host().isRegistered()
+                && now.record().offer(profile);
+        if (!isStored) {
+            tick.in(RETRY_NANOS);
         }
     }
 

@@ -53,14 +53,18 @@ final class ProfileRecord {
         });
     }
 
-    /** Stores the profile if it differs from the stored one. Call it again and again, because a write may fail. */
-    void offer(Profile profile) {
+    /**
+     * Stores the profile if it differs from the stored one.
+     *
+     * @return whether it was already stored. If not, call this method again later, because a write may fail
+     */
+    boolean offer(Profile profile) {
         int expected;
         byte[] content;
         read();
         synchronized (this) {
             if (busy || version == null || isStored(profile)) {
-                return;
+                return !busy && isStored(profile);
             }
             expected = version;
             content = encoded(profile);
@@ -77,6 +81,7 @@ final class ProfileRecord {
                 done(expected, null);
             }
         });
+        return false;
     }
 
     private boolean isStored(Profile profile) {

@@ -3,20 +3,19 @@ package dev.handover.continuity;
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * Runs a task after a delay, once for all requests until then. It has no thread of its own. Any thread may call it.
  */
-final class Soon implements Runnable, AutoCloseable {
+final class Soon implements AutoCloseable {
     private static final Logger LOG = Loggers.of(Soon.class);
 
     private final Environment environment;
     private final Runnable task;
-    // Guarded by this: when the task is due, if it is planned.
-    private long dueNanos;
-
-    private boolean planned;
+    // Guarded by this:
+    private @Nullable Run planned;
     private boolean closed;
 
     Soon(Environment environment, Runnable task) {
@@ -29,30 +28,44 @@ final class Soon implements Runnable, AutoCloseable {
         if (delayNanos == GroupHistory.NEVER) {
             return;
         }
+        Run run;
         synchronized (this) {
-            long at = environment.nanoTime() + delayNanos;
-            if (closed || planned && dueNanos - at <= 0) {
+            long dueNanos = environment.nanoTime() + delayNanos;
+            if (closed || planned != null && planned.dueNanos - dueNanos <= 0) {
                 return;
             }
-            planned = true;
-            dueNanos = at;
+            run = new Run(dueNanos);
+            planned = run;
         }
-        environment.timers().after(delayNanos, TimeUnit.NANOSECONDS, this);
+        environment.timers().after(delayNanos, TimeUnit.NANOSECONDS, run);
     }
 
-    /** Called by the timer. */
-    @Override
-    public void run() {
-        synchronized (this) {
-            planned = false;
-            if (closed) {
-                return;
-            }
+    /** Returns false for a run that an earlier one has replaced. A task that plans itself would multiply otherwise. */
+    private synchronized boolean begin(Run run) {
+        if (closed || planned != run) {
+            return false;
         }
-        try {
-            task.run();
-        } catch (RuntimeException e) {
-            LOG.warn("cannot record what has happened", e);
+        planned = null;
+        return true;
+    }
+
+    /** A class instead of a lambda, because linking a lambda would delay a failover. */
+    private final class Run implements Runnable {
+        final long dueNanos;
+
+        Run(long dueNanos) {
+            this.dueNanos = dueNanos;
+        }
+
+        @Override
+        public void run() {
+            try {
+                if (begin(this)) {
+                    task.run();
+                }
+            } catch (RuntimeException e) {
+                LOG.warn("cannot record what has happened", e);
+            }
         }
     }
 
