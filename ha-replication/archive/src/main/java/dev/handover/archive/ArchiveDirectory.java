@@ -1,5 +1,7 @@
 package dev.handover.archive;
 
+import dev.handover.internal.Environment;
+import dev.handover.internal.Mutex;
 import dev.handover.io.IoErrors;
 import dev.handover.io.WholeFile;
 import dev.handover.logging.Loggers;
@@ -29,6 +31,9 @@ final class ArchiveDirectory {
         void mark(Path marker) throws IOException;
     }
 
+    /** Held while the marker and the remembered id are written and synced. */
+    private final Mutex comparing;
+
     private final Path root;
     private final @Nullable Path data;
     private volatile String known = "";
@@ -39,7 +44,8 @@ final class ArchiveDirectory {
      *
      * @param data data directory of the node, where the id is remembered; null if it is only remembered in memory
      */
-    ArchiveDirectory(Path root, @Nullable Path data) {
+    ArchiveDirectory(Environment environment, Path root, @Nullable Path data) {
+        comparing = new Mutex(environment);
         this.root = root;
         this.data = data;
     }
@@ -59,7 +65,12 @@ final class ArchiveDirectory {
                             + "; mount its volume for reading and writing, or change its permissions");
         }
         if (here.isEmpty() || !here.equals(known)) {
-            compare(here, marking);
+            comparing.lock();
+            try {
+                compare(here, marking);
+            } finally {
+                comparing.unlock();
+            }
         }
     }
 
@@ -84,7 +95,7 @@ final class ArchiveDirectory {
         }
     }
 
-    private synchronized void compare(String here, @Nullable Marking marking) throws IOException {
+    private void compare(String here, @Nullable Marking marking) throws IOException {
         Path memory = data != null && Files.isDirectory(data) ? data.resolve(MEMORY) : null;
         String used = memory == null ? known : remembered(memory);
         if (!used.isEmpty() && !used.equals(here)) {

@@ -1,5 +1,6 @@
 package dev.handover.archive;
 
+import dev.handover.internal.Environment;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,8 +22,19 @@ final class ArchiveMemory {
     /** Number of blocks that were free all the time since the last call of {@link #trim}. */
     private int idle;
 
-    ArchiveMemory() {
-        this(Math.min(MOST, Runtime.getRuntime().maxMemory() / SHARE));
+    /** The limit for the archivers of a process. In a simulation, it does not depend on the heap. */
+    private record Limit(long bytes) {
+        static Limit of(Environment environment) {
+            return new Limit(
+                    environment == Environment.SYSTEM
+                            ? Math.min(MOST, Runtime.getRuntime().maxMemory() / SHARE)
+                            : MOST);
+        }
+    }
+
+    /** Creates the memory for one node. */
+    static ArchiveMemory of(Environment environment) {
+        return new ArchiveMemory(environment.shared(Limit.class, Limit::of).bytes());
     }
 
     ArchiveMemory(long limit) {

@@ -81,11 +81,11 @@ public final class ArchiveVerification {
     private long bytes;
     private long undecrypted;
 
-    private ArchiveVerification(ArchiveStore store, ArchiveKeys keys, Consumer<RestoreProgress> progress) {
+    private ArchiveVerification(WatchedStore store, ArchiveKeys keys, Consumer<RestoreProgress> progress) {
         this.store = store;
         this.keys = keys;
         this.tried = new VerificationKeys(keys);
-        this.meter = new RestoreMeter(progress);
+        this.meter = new RestoreMeter(store.environment(), progress);
     }
 
     /**
@@ -96,7 +96,7 @@ public final class ArchiveVerification {
      */
     public static Report verify(ArchiveStore store, ArchiveKeys keys, GroupId group, Consumer<RestoreProgress> progress)
             throws IOException {
-        return new ArchiveVerification(WatchedStore.of(store), keys, progress).verify(group);
+        return new ArchiveVerification(ArchiveStores.watched(store), keys, progress).verify(group);
     }
 
     private Report verify(GroupId group) throws IOException {

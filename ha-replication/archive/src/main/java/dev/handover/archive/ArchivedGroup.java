@@ -1,18 +1,21 @@
 package dev.handover.archive;
 
+import dev.handover.internal.Environment;
+
 /**
  * What the parts of a {@link GroupArchiver} share.
  *
  * @param store the store of the settings, watched for calls that hang
- * @param budget processor time for compression, shared by all groups of the node
- * @param memory memory for entries, shared by all groups of the node
  */
 record ArchivedGroup(
         ArchiveSource source,
         ArchiveSettings settings,
         ArchiveStore store,
-        CompressionBudget budget,
-        ArchiveMemory memory,
+        ArchiveResources resources,
         KeyTrial trial,
         Upkeep upkeep,
-        Upkeep.Teller teller) {}
+        Upkeep.Teller teller) {
+    Environment environment() {
+        return resources.environment();
+    }
+}

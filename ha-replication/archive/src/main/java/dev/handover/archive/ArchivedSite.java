@@ -16,7 +16,7 @@ final class ArchivedSite {
         for (int i = manifests.size() - 1; i >= 0; i--) {
             Stored manifest = manifests.get(i);
             try {
-                return RestoreObjects.patiently(() -> {
+                return objects.retries().call(() -> {
                     try (ObjectReader in = objects.open(manifest)) {
                         return ArchiveManifest.read(in).otherSite();
                     }

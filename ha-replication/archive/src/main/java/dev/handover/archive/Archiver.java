@@ -3,6 +3,8 @@ package dev.handover.archive;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.event.HaEvent;
+import dev.handover.internal.Environment;
+import dev.handover.internal.ManagedThread;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,14 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 
@@ -34,9 +32,14 @@ import org.slf4j.Logger;
  */
 public final class Archiver implements AutoCloseable {
     private static final Logger LOG = Loggers.of(Archiver.class);
-    private static final long TICK_MILLIS = 100;
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** The tick after {@link #QUIET_NANOS} without anything to archive. Entries that are to be uploaded end it early. */
+    private static final long QUIET_TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final Duration THREAD_IDLE = Duration.ofSeconds(10);
     private static final int UPLOADERS = 4;
-    private static final long CLOSING_MILLIS = 2_000;
+    private static final long CLOSING_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long TRIM_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -45,24 +48,29 @@ public final class Archiver implements AutoCloseable {
         final GroupArchiver group;
         final AtomicBoolean stepping = new AtomicBoolean();
         final AtomicBoolean keeping = new AtomicBoolean();
-        volatile long nextNanos = System.nanoTime();
+        volatile long nextNanos;
         volatile boolean removed;
 
-        Tended(GroupArchiver group) {
+        Tended(GroupArchiver group, long nowNanos) {
             this.group = group;
+            nextNanos = nowNanos;
         }
     }
 
+    private final Environment environment;
     private final ArchiveSettings settings;
     private final WatchedStore store;
     private final Consumer<HaEvent> events;
-    private final CompressionBudget budget = new CompressionBudget();
-    private final ArchiveMemory memory = new ArchiveMemory();
+    private final ArchiveResources resources;
     private final Map<GroupId, Tended> groups = new ConcurrentHashMap<>();
-    private final ThreadPoolExecutor uploaders;
-    private final ThreadPoolExecutor keeper;
-    private final Thread clock;
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final ExecutorService uploaders;
+    private final ExecutorService keeper;
+    private final ManagedThread clock;
+    private final AtomicBoolean closed = new AtomicBoolean();
+    /** When there last was something to archive. */
+    private volatile long busyNanos;
+    /** Used only by the clock's thread. */
+    private long trimmedNanos;
     /** Whether the groups of the last {@link #finish} could not be archived in time. */
     private volatile boolean storeIsSlow;
 
@@ -73,15 +81,19 @@ public final class Archiver implements AutoCloseable {
      * @param events receives {@link HaEvent.Archive} events, on several threads
      */
     public Archiver(NodeId node, Path data, ArchiveSettings settings, Consumer<HaEvent> events) {
+        environment = Environment.of(data);
         this.settings = settings;
         this.events = events;
         ArchiveStore given = settings.store();
         String name = "handover-" + node + "-archive";
-        store = new WatchedStore(given instanceof FileArchiveStore files ? files.rememberedIn(data) : given, name);
-        uploaders = threads(name, UPLOADERS);
-        keeper = threads(name + "-upkeep", 1);
-        clock = new Thread(this::watch, name + "-clock");
-        clock.setDaemon(true);
+        store = new WatchedStore(
+                environment, given instanceof FileArchiveStore files ? files.rememberedIn(data) : given, name);
+        resources = new ArchiveResources(environment, this::wake);
+        uploaders = environment.newPool(name, UPLOADERS, THREAD_IDLE);
+        keeper = environment.newPool(name + "-upkeep-1", 1, THREAD_IDLE);
+        clock = environment.newLoop(name + "-clock", this::tick);
+        trimmedNanos = environment.nanoTime();
+        busyNanos = trimmedNanos;
     }
 
     /** Starts archiving. Groups can be added before. */
@@ -89,21 +101,11 @@ public final class Archiver implements AutoCloseable {
         clock.start();
     }
 
-    private static ThreadPoolExecutor threads(String name, int count) {
-        AtomicInteger number = new AtomicInteger();
-        ThreadPoolExecutor threads =
-                new ThreadPoolExecutor(count, count, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, name + "-" + number.incrementAndGet());
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        threads.allowCoreThreadTimeOut(true);
-        return threads;
-    }
-
     /** Starts to archive a group. */
     public void add(ArchiveSource source) {
-        groups.put(source.group(), new Tended(new GroupArchiver(source, settings, store, events, budget, memory)));
+        GroupArchiver group = new GroupArchiver(source, settings, store, events, resources);
+        groups.put(source.group(), new Tended(group, environment.nanoTime()));
+        wake();
     }
 
     /**
@@ -111,7 +113,7 @@ public final class Archiver implements AutoCloseable {
      * The future fails if the store does not answer.
      */
     public CompletableFuture<String> restorable(GroupId group) {
-        CompletableFuture<String> answer = new CompletableFuture<>();
+        CompletableFuture<String> answer = environment.newFuture();
         try {
             uploaders.execute(() -> {
                 try {
@@ -149,24 +151,34 @@ public final class Archiver implements AutoCloseable {
         return tended == null ? Long.MAX_VALUE : tended.group.neededFrom();
     }
 
-    private void watch() {
-        long trimmedNanos = System.nanoTime();
+    private void wake() {
+        busyNanos = environment.nanoTime();
+        clock.wake();
+    }
+
+    /** Starts the work that is due, and returns the time until the next tick. */
+    private long tick() {
+        if (closed.get()) {
+            return ManagedThread.END;
+        }
+        long now = environment.nanoTime();
+        String silence = store.silence();
+        if (now - trimmedNanos > TRIM_NANOS) {
+            resources.memory().trim();
+            trimmedNanos = now;
+        }
         try {
-            while (!closing.await(TICK_MILLIS, TimeUnit.MILLISECONDS)) {
-                long now = System.nanoTime();
-                String silence = store.silence();
-                if (now - trimmedNanos > TRIM_NANOS) {
-                    memory.trim();
-                    trimmedNanos = now;
-                }
-                for (Tended tended : groups.values()) {
-                    tended.group.waitsFor(silence);
-                    look(tended, now);
+            for (Tended tended : groups.values()) {
+                tended.group.waitsFor(silence);
+                look(tended, now);
+                if (!tended.group.isQuiet()) {
+                    busyNanos = now;
                 }
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // only the owner interrupts this thread, to end it
+        } catch (RejectedExecutionException e) {
+            return ManagedThread.END; // the archiver was closed during this tick
         }
+        return now - busyNanos < QUIET_NANOS ? TICK_NANOS : QUIET_TICK_NANOS;
     }
 
     private void look(Tended tended, long now) {
@@ -194,7 +206,7 @@ public final class Archiver implements AutoCloseable {
     private void step(Tended tended) {
         long next = 0;
         try {
-            while (next == 0 && !tended.removed && closing.getCount() > 0) {
+            while (next == 0 && !tended.removed && !closed.get()) {
                 next = tended.group.step();
             }
         } catch (Error e) {
@@ -204,7 +216,7 @@ public final class Archiver implements AutoCloseable {
                     e);
             next = TimeUnit.SECONDS.toNanos(10);
         } finally {
-            tended.nextNanos = System.nanoTime() + next;
+            tended.nextNanos = environment.nanoTime() + next;
             tended.stepping.set(false);
         }
     }
@@ -222,11 +234,12 @@ public final class Archiver implements AutoCloseable {
                 left.add(tended);
             }
         }
-        long until = System.nanoTime() + (storeIsSlow ? 0 : time.toNanos());
-        while (left.stream().anyMatch(one -> !one.group.isFinished()) && System.nanoTime() - until < 0) {
+        wake();
+        long until = environment.nanoTime() + (storeIsSlow ? 0 : time.toNanos());
+        while (left.stream().anyMatch(one -> !one.group.isFinished()) && environment.nanoTime() - until < 0) {
             // a step that has just ended may have set a later time
-            left.forEach(one -> one.nextNanos = System.nanoTime());
-            LockSupport.parkNanos(this, TimeUnit.MILLISECONDS.toNanos(10));
+            left.forEach(one -> one.nextNanos = environment.nanoTime());
+            environment.park(TimeUnit.MILLISECONDS.toNanos(10));
         }
         storeIsSlow = left.stream().anyMatch(one -> !one.group.isFinished());
     }
@@ -240,19 +253,19 @@ public final class Archiver implements AutoCloseable {
     /** Stops archiving within about two seconds, even if the store hangs. Closing twice has no effect. */
     @Override
     public void close() {
-        if (closing.getCount() == 0) {
+        if (closed.getAndSet(true)) {
             return;
         }
-        closing.countDown();
+        clock.wake();
         String silence = store.silence();
         store.end();
         uploaders.shutdown();
         keeper.shutdown();
         try {
-            long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSING_MILLIS);
-            boolean ended = uploaders.awaitTermination(until - System.nanoTime(), TimeUnit.NANOSECONDS)
-                    && keeper.awaitTermination(until - System.nanoTime(), TimeUnit.NANOSECONDS)
-                    && store.awaitEnd(until - System.nanoTime());
+            long until = environment.nanoTime() + CLOSING_NANOS;
+            boolean ended = uploaders.awaitTermination(until - environment.nanoTime(), TimeUnit.NANOSECONDS)
+                    && keeper.awaitTermination(until - environment.nanoTime(), TimeUnit.NANOSECONDS)
+                    && store.awaitEnd(until - environment.nanoTime());
             if (!ended) {
                 LOG.warn(
                         "the archive's store {} does not answer{}. The node is closed without waiting for it; a thread stays"
@@ -270,12 +283,10 @@ public final class Archiver implements AutoCloseable {
      * seconds at most.
      */
     public void closeStore() {
-        Thread closer = new Thread(this::closeStoreNow, "handover-archive-closer");
-        closer.setDaemon(true);
+        ManagedThread closer = environment.newThread("handover-archive-closer", this::closeStoreNow);
         closer.start();
         try {
-            closer.join(CLOSING_MILLIS);
-            if (closer.isAlive()) {
+            if (!closer.join(CLOSING_NANOS)) {
                 LOG.warn("closing the archive's store {} takes long; nothing waits for it", settings.store());
             }
         } catch (InterruptedException e) {

@@ -1,6 +1,8 @@
 package dev.handover.archive;
 
+import dev.handover.internal.Environment;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Processor time for compressing new log objects, shared by the groups of a node. It is a twentieth of one processor,
@@ -8,25 +10,28 @@ import java.util.concurrent.TimeUnit;
  */
 final class CompressionBudget {
     /** For objects that are not urgent. */
-    static final CompressionBudget UNLIMITED = new CompressionBudget(Long.MAX_VALUE / 2);
+    static final CompressionBudget UNLIMITED = new CompressionBudget(() -> 0, Long.MAX_VALUE / 2);
 
     /**
      * For objects that arrive so fast that only a small part of them could be compressed, at the expense of commands.
      */
-    static final CompressionBudget NONE = new CompressionBudget(Long.MIN_VALUE / 2);
+    static final CompressionBudget NONE = new CompressionBudget(() -> 0, Long.MIN_VALUE / 2);
 
     private static final int SHARE = 20;
     private static final long MOST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    private final LongSupplier clock;
     private final boolean unlimited;
     private long leftNanos;
-    private long sinceNanos = System.nanoTime();
+    private long sinceNanos;
 
-    CompressionBudget() {
-        this(MOST_NANOS);
+    CompressionBudget(Environment environment) {
+        this(environment::nanoTime, MOST_NANOS);
     }
 
-    private CompressionBudget(long leftNanos) {
+    private CompressionBudget(LongSupplier clock, long leftNanos) {
+        this.clock = clock;
+        sinceNanos = clock.getAsLong();
         this.leftNanos = leftNanos;
         unlimited = leftNanos > MOST_NANOS;
     }
@@ -36,13 +41,19 @@ final class CompressionBudget {
         if (unlimited) {
             return true;
         }
-        long now = System.nanoTime();
+        long now = clock.getAsLong();
         leftNanos = Math.min(MOST_NANOS, leftNanos + (now - sinceNanos) / SHARE);
         sinceNanos = now;
         return leftNanos > 0;
     }
 
-    synchronized void spend(long nanos) {
-        leftNanos -= unlimited ? 0 : nanos;
+    /** Returns the value for {@link #spendSince} of work that begins now. */
+    long begin() {
+        return clock.getAsLong();
+    }
+
+    /** Deducts the time that has passed since {@link #begin}. */
+    synchronized void spendSince(long begin) {
+        leftNanos -= clock.getAsLong() - begin;
     }
 }

@@ -1,5 +1,6 @@
 package dev.handover.archive;
 
+import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.io.internal.FileSystemRules;
 import dev.handover.logging.Loggers;
@@ -20,7 +21,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -40,14 +40,16 @@ public final class FileArchiveStore implements ArchiveStore {
     private static final int PAGE = 10_000;
     private static final Duration ABANDONED = Duration.ofDays(1);
 
+    private final Environment environment;
     private final Path root;
     private final ArchiveDirectory directory;
     private final AtomicBoolean cleaned = new AtomicBoolean();
     private final NewFileWriter writer = new NewFileWriter();
 
     private FileArchiveStore(Path root, @Nullable Path data) {
+        environment = Environment.of(root);
         this.root = root;
-        directory = new ArchiveDirectory(root, data);
+        directory = new ArchiveDirectory(environment, root, data);
     }
 
     /**
@@ -65,6 +67,10 @@ public final class FileArchiveStore implements ArchiveStore {
     /** Returns the same store for a node, which remembers in its data directory which archive it has used. */
     FileArchiveStore rememberedIn(Path data) {
         return new FileArchiveStore(root, data);
+    }
+
+    Environment environment() {
+        return environment;
     }
 
     private Path path(String name) throws IOException {
@@ -97,7 +103,8 @@ public final class FileArchiveStore implements ArchiveStore {
     public boolean putIfAbsent(String name, InputStream content) throws IOException {
         Path target = path(name);
         directory.check(marker -> store(
-                marker, new ByteArrayInputStream((UUID.randomUUID() + "\n").getBytes(StandardCharsets.US_ASCII))));
+                marker,
+                new ByteArrayInputStream((environment.randomUuid() + "\n").getBytes(StandardCharsets.US_ASCII))));
         return store(target, content);
     }
 
@@ -107,7 +114,7 @@ public final class FileArchiveStore implements ArchiveStore {
         }
         Path incoming = root.resolve(INCOMING);
         createDirectories(incoming);
-        Path temporary = incoming.resolve(UUID.randomUUID().toString());
+        Path temporary = incoming.resolve(environment.randomUuid().toString());
         try {
             write(temporary, content);
             if (cleaned.compareAndSet(false, true)) {

@@ -5,6 +5,7 @@ import dev.handover.ReplicaId;
 import dev.handover.archive.ArchiveHistory.Range;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.ArchiveStep;
+import dev.handover.internal.Environment;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,6 +41,7 @@ final class GroupArchiver {
         LAST
     }
 
+    private final Environment environment;
     private final ArchiveSource source;
     private final Consumer<HaEvent> events;
     private final Upkeep upkeep;
@@ -62,29 +64,28 @@ final class GroupArchiver {
             ArchiveSettings settings,
             ArchiveStore store,
             Consumer<HaEvent> events,
-            CompressionBudget budget,
-            ArchiveMemory memory) {
-        this(source, settings, store, events, budget, memory, System::nanoTime);
+            ArchiveResources resources) {
+        this(source, settings, store, events, resources, resources.environment()::nanoTime);
     }
 
-    /** @param upkeepClock in nanoseconds, as {@link System#nanoTime} */
+    /** @param upkeepClock in nanoseconds, as {@link Environment#nanoTime} */
     GroupArchiver(
             ArchiveSource source,
             ArchiveSettings settings,
             ArchiveStore store,
             Consumer<HaEvent> events,
-            CompressionBudget budget,
-            ArchiveMemory memory,
+            ArchiveResources resources,
             LongSupplier upkeepClock) {
+        environment = resources.environment();
         this.source = source;
         this.events = events;
         Blockade blockade = new Blockade(this::tell);
         trouble = new StoreTrouble(blockade);
         KeyTrial trial = new KeyTrial(
                 store, settings.keys(), source.group(), source.self().node());
-        upkeep = new Upkeep(source, settings, store, trial, blockade, this::tell, upkeepClock);
-        group = new ArchivedGroup(source, settings, store, budget, memory, trial, upkeep, this::tell);
-        history = new HistoryProgress(group, null, System.nanoTime());
+        upkeep = new Upkeep(environment, source, settings, store, trial, blockade, this::tell, upkeepClock);
+        group = new ArchivedGroup(source, settings, store, resources, trial, upkeep, this::tell);
+        history = new HistoryProgress(group, null, environment.nanoTime());
         watching = new Watching(group, history);
     }
 
@@ -100,6 +101,11 @@ final class GroupArchiver {
     /** Whether there may be something to do; cheap. */
     boolean isIdle() {
         return history.isIdle();
+    }
+
+    /** Returns whether this node has nothing to upload and nothing to watch. */
+    boolean isQuiet() {
+        return !takesPart || isIdle() && isFinished();
     }
 
     /**
@@ -280,7 +286,8 @@ final class GroupArchiver {
     }
 
     private void tell(ArchiveStep step, long index, String detail) {
-        events.accept(new HaEvent.Archive(Instant.now(), source.self().node(), source.group(), step, index, detail));
+        events.accept(
+                new HaEvent.Archive(environment.now(), source.self().node(), source.group(), step, index, detail));
     }
 
     ArchiveStatus status() {
@@ -288,8 +295,8 @@ final class GroupArchiver {
         if (configuration != null && configuration.followsOtherSite()) { // the other site archives, so nothing is late
             return new ArchiveStatus(source.group(), false, history.archivedTo(), null, null, null, 0, "", null);
         }
-        Instant now = Instant.now();
-        long nanos = System.nanoTime();
+        Instant now = environment.now();
+        long nanos = environment.nanoTime();
         HistoryProgress progress = history;
         Uploading current = uploading;
         boolean uploads = current != null && current.hasBegun();

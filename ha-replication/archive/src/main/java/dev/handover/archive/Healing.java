@@ -4,6 +4,7 @@ import dev.handover.Configuration;
 import dev.handover.archive.ArchiveHistory.Range;
 import dev.handover.archive.ArchiveHistory.Stored;
 import dev.handover.archive.ArchiveName.Kind;
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.storage.SnapshotInfo;
 import dev.handover.replication.storage.SnapshotSource;
@@ -15,6 +16,7 @@ import java.util.List;
 final class Healing {
     private static final int READ = 512 << 10;
 
+    private final Environment environment;
     private final ArchiveSource source;
     private final ObjectWriter objects;
     private final ArchiveHistory history;
@@ -25,7 +27,13 @@ final class Healing {
      *
      * @param history the new objects are added to it
      */
-    Healing(ArchiveSource source, ObjectWriter objects, ArchiveHistory history, Configuration configuration) {
+    Healing(
+            Environment environment,
+            ArchiveSource source,
+            ObjectWriter objects,
+            ArchiveHistory history,
+            Configuration configuration) {
+        this.environment = environment;
         this.source = source;
         this.objects = objects;
         this.history = history;
@@ -35,7 +43,7 @@ final class Healing {
     /** Archives a snapshot. */
     Stored snapshot(SnapshotInfo info) throws IOException {
         try (SnapshotSource content = source.snapshots().open(info)) {
-            Stored stored = objects.snapshot(info, configuration, new SnapshotInput(content));
+            Stored stored = objects.snapshot(info, configuration, new SnapshotInput(environment, content));
             history.add(stored);
             return stored;
         }

@@ -129,7 +129,7 @@ final class HistoryProgress {
 
     /** Lists what is new in the store, and from time to time everything. */
     void lookUp() throws IOException {
-        long now = System.nanoTime();
+        long now = group.environment().nanoTime();
         lookedNanos = now;
         Upkeep upkeep = group.upkeep();
         boolean isKnown = upkeep.isRestorable() && upkeep.newestRange() != null;
@@ -155,7 +155,7 @@ final class HistoryProgress {
 
     /** Returns the log objects that were stored since the archive ended at this index. */
     List<Stored> logsSince(long index) throws IOException {
-        lookedNanos = System.nanoTime();
+        lookedNanos = group.environment().nanoTime();
         return newLogs(index);
     }
 
@@ -184,7 +184,7 @@ final class HistoryProgress {
      */
     void tryKeys() throws IOException {
         group.trial().run();
-        triedKeysNanos = System.nanoTime();
+        triedKeysNanos = group.environment().nanoTime();
     }
 
     boolean isKeyTrialDue(long nowNanos) {

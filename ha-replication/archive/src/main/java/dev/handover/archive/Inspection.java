@@ -5,6 +5,7 @@ import dev.handover.archive.ArchiveHistory.Stored;
 import dev.handover.archive.ArchiveManifest.Lost;
 import dev.handover.archive.ArchiveName.Kind;
 import dev.handover.archive.ArchiveStore.Item;
+import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +50,7 @@ final class Inspection {
     /** Number of looks in a week, at one a minute. Within that time, everything is read once. */
     private static final long LOOKS = 7 * 24 * 60;
 
+    private final Environment environment;
     private final ArchiveStore store;
     private final ArchiveKeys keys;
     private final KeyTrial trial;
@@ -70,7 +71,8 @@ final class Inspection {
     /** The newest manifest that this node has written; null if it has written none. */
     private @Nullable Stored manifest;
 
-    Inspection(ArchiveStore store, ArchiveKeys keys, KeyTrial trial) {
+    Inspection(Environment environment, ArchiveStore store, ArchiveKeys keys, KeyTrial trial) {
+        this.environment = environment;
         this.store = store;
         this.keys = keys;
         this.trial = trial;
@@ -193,7 +195,7 @@ final class Inspection {
         int next = 0;
         // a random start, so that frequent changes of the uploading node do not read the same objects again
         if (after == null) {
-            next = turn.isEmpty() ? 0 : ThreadLocalRandom.current().nextInt(turn.size());
+            next = turn.isEmpty() ? 0 : environment.random().nextInt(turn.size());
         } else {
             while (next < turn.size() && turn.get(next).name().toString().compareTo(after) <= 0) {
                 next++;

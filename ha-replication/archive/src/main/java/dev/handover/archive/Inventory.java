@@ -5,6 +5,7 @@ import dev.handover.archive.ArchiveHistory.Stored;
 import dev.handover.archive.ArchiveManifest.Gap;
 import dev.handover.archive.ArchiveManifest.Lost;
 import dev.handover.archive.ArchiveStore.Item;
+import dev.handover.internal.Environment;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
@@ -16,23 +17,25 @@ import org.jspecify.annotations.Nullable;
 final class Inventory {
     private static final int MANIFESTS = 3;
 
+    private final Environment environment;
     private final ArchiveStore store;
     private final ArchiveSettings settings;
     private final ArchiveHistory history;
     private final List<Stored> old = new ArrayList<>();
 
-    Inventory(ArchiveStore store, ArchiveSettings settings, ArchiveHistory history) {
+    Inventory(Environment environment, ArchiveStore store, ArchiveSettings settings, ArchiveHistory history) {
+        this.environment = environment;
         this.store = store;
         this.settings = settings;
         this.history = history;
     }
 
     /** Returns the newest manifest that can be read; null if there is none. */
-    @Nullable
-    ArchiveManifest newest() throws IOException {
+    static @Nullable ArchiveManifest newest(ArchiveStore store, ArchiveKeys keys, ArchiveHistory history)
+            throws IOException {
         for (int i = history.manifests().size() - 1; i >= 0; i--) {
             ArchiveName name = history.manifests().get(i).name();
-            try (ObjectReader object = new ObjectReader(name, store.get(name.toString()), settings.keys())) {
+            try (ObjectReader object = new ObjectReader(name, store.get(name.toString()), keys)) {
                 return ArchiveManifest.read(object);
             } catch (DamagedObjectException | NoSuchFileException | AccessDeniedException e) {
                 continue; // try an older one; the inspection reports why this one cannot be read
@@ -138,7 +141,7 @@ final class Inventory {
         return gaps;
     }
 
-    private static Gap known(@Nullable ArchiveManifest previous, long first, long last) {
+    private Gap known(@Nullable ArchiveManifest previous, long first, long last) {
         if (previous != null) {
             for (Gap gap : previous.gaps()) {
                 if (gap.first() == first && gap.last() == last) {
@@ -146,7 +149,7 @@ final class Inventory {
                 }
             }
         }
-        return new Gap(first, last, System.currentTimeMillis());
+        return new Gap(first, last, environment.currentTimeMillis());
     }
 
     /** Deletes the expired objects. Call it after the manifest without them was stored. */

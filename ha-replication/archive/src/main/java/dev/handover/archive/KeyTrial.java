@@ -64,7 +64,7 @@ final class KeyTrial {
             return List.of();
         }
         KeyTrial trial = new KeyTrial(store, keys, group, NodeId.of("restore"));
-        return RestoreObjects.patiently(() -> {
+        return new Retries(store).call(() -> {
             try {
                 trial.run(histories);
             } catch (BlockedException e) {

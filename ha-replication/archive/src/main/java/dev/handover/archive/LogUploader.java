@@ -2,6 +2,7 @@ package dev.handover.archive;
 
 import dev.handover.Configuration;
 import dev.handover.archive.ArchiveHistory.Stored;
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.LogEntry;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -21,9 +22,10 @@ final class LogUploader {
 
     private static final long LONGEST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    private final Environment environment;
     private final ArchiveSource source;
     private final NewestEntries newest;
-    private final ArchiveMemory memory;
+    private final ArchiveResources resources;
     private final ObjectWriter objects;
     private final long intervalNanos;
 
@@ -34,9 +36,15 @@ final class LogUploader {
     private long archivedTo;
 
     /** Creates an uploader that continues after an entry. */
-    LogUploader(ArchiveSource source, ArchiveMemory memory, ObjectWriter objects, long intervalNanos, long archivedTo) {
+    LogUploader(
+            ArchiveSource source,
+            ArchiveResources resources,
+            ObjectWriter objects,
+            long intervalNanos,
+            long archivedTo) {
+        environment = resources.environment();
         this.source = source;
-        this.memory = memory;
+        this.resources = resources;
         this.objects = objects;
         this.intervalNanos = intervalNanos;
         this.archivedTo = archivedTo;
@@ -65,14 +73,14 @@ final class LogUploader {
      */
     @Nullable
     Stored upload(Configuration configuration, boolean hurries) throws IOException {
-        long held = newest.firstIndex(memory);
+        long held = newest.firstIndex(resources);
         boolean follow = held <= readTo() + 1;
         if (!follow) {
             readLog(Math.min(source.commitIndex(), held - 1));
             follow = held <= readTo() + 1;
         }
         if (read.size() > 0) {
-            boolean due = hurries || follow || read.isFull() || System.nanoTime() - readNanos >= intervalNanos;
+            boolean due = hurries || follow || read.isFull() || environment.nanoTime() - readNanos >= intervalNanos;
             if (!due) {
                 return null;
             }
@@ -94,7 +102,7 @@ final class LogUploader {
     private void readLog(long toIndex) throws IOException {
         while (readTo() < toIndex && !read.isFull()) {
             if (read.size() == 0) {
-                readNanos = System.nanoTime();
+                readNanos = environment.nanoTime();
             }
             for (LogEntry entry : source.read(readTo() + 1, READ)) {
                 read.add(entry);
@@ -113,7 +121,7 @@ final class LogUploader {
 
     /** Returns how long the uploader can wait without newly committed entries being dropped from memory. */
     long waitNanos() {
-        long left = read.size() == 0 ? LONGEST_WAIT_NANOS : readNanos + intervalNanos - System.nanoTime();
+        long left = read.size() == 0 ? LONGEST_WAIT_NANOS : readNanos + intervalNanos - environment.nanoTime();
         return Math.max(1, Math.min(left, LONGEST_WAIT_NANOS));
     }
 }

@@ -23,7 +23,7 @@ public final class NewestEntries {
     /** Runs of entries in order and without gaps; the last one is still growing. */
     private final Deque<Run> runs = new ArrayDeque<>();
 
-    private @Nullable ArchiveMemory memory;
+    private @Nullable ArchiveResources resources;
     private volatile boolean wanted;
     private long askedNanos;
     private boolean ended;
@@ -39,17 +39,20 @@ public final class NewestEntries {
     }
 
     private synchronized void keep(List<LogEntry> entries) {
-        ArchiveMemory shared = memory;
-        if (shared == null) {
+        ArchiveResources used = resources;
+        if (used == null) {
             return;
         }
-        long now = System.nanoTime();
+        ArchiveMemory shared = used.memory();
+        long now = used.environment().nanoTime();
         if (now - askedNanos > UNASKED_NANOS) {
             stop();
             return;
         }
         Run last = runs.peekLast();
-        if (last != null && last.entries.lastIndex() + 1 != entries.get(0).index()) {
+        if (last == null) {
+            used.wake().run();
+        } else if (last.entries.lastIndex() + 1 != entries.get(0).index()) {
             drop(); // a snapshot was installed
             last = null;
         }
@@ -71,12 +74,12 @@ public final class NewestEntries {
      * Returns the first entry that is kept; a value above all entries if there is none. Entries that are committed from
      * now on are kept.
      *
-     * @param shared memory for all groups of the node
+     * @param shared what all groups of the node share
      */
-    synchronized long firstIndex(ArchiveMemory shared) {
+    synchronized long firstIndex(ArchiveResources shared) {
         if (!ended) {
-            memory = shared;
-            askedNanos = System.nanoTime();
+            resources = shared;
+            askedNanos = shared.environment().nanoTime();
             wanted = true;
         }
         Run first = runs.peek();
@@ -95,8 +98,9 @@ public final class NewestEntries {
         }
         Run first = runs.peek();
         if (first == null
+                || resources == null
                 || first.entries.firstIndex() > index
-                || !first.entries.isFull() && System.nanoTime() - first.begunNanos < longestNanos) {
+                || !first.entries.isFull() && resources.environment().nanoTime() - first.begunNanos < longestNanos) {
             return null;
         }
         runs.remove();
@@ -105,8 +109,8 @@ public final class NewestEntries {
 
     /** Takes back entries that were archived or are no longer wanted. */
     synchronized void release(EntryWriter entries) {
-        if (memory != null) {
-            memory.use(-entries.size());
+        if (resources != null) {
+            resources.memory().use(-entries.size());
         }
         entries.release();
     }

@@ -107,7 +107,7 @@ final class ObjectEncoder extends InputStream {
 
     /** Compresses a block and returns its new length; the old one if compression does not make it shorter. */
     private int deflate(byte[] bytes, int length) {
-        long begin = System.nanoTime();
+        long begin = budget.begin();
         Deflater used = deflater;
         if (used == null) {
             used = new Deflater(Deflater.BEST_SPEED);
@@ -118,7 +118,7 @@ final class ObjectEncoder extends InputStream {
         used.setInput(bytes, 0, length);
         used.finish();
         int count = used.deflate(deflated);
-        budget.spend(System.nanoTime() - begin);
+        budget.spendSince(begin);
         return used.finished() ? Math.min(count, length) : length;
     }
 

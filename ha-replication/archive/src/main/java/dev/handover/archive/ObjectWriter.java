@@ -5,6 +5,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.archive.ArchiveHistory.Stored;
 import dev.handover.archive.ArchiveName.Kind;
+import dev.handover.internal.Environment;
 import dev.handover.replication.storage.SnapshotInfo;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,6 +17,7 @@ final class ObjectWriter {
     private static final int FEW_TRIES = 64;
     private static final int MOST_TRIES = 1 << 20;
 
+    private final Environment environment;
     private final ArchiveStore store;
     private final ArchiveKeys keys;
     private final GroupId group;
@@ -24,12 +26,20 @@ final class ObjectWriter {
     private final CompressionBudget budget;
 
     /** Creates a writer that compresses everything. */
-    ObjectWriter(ArchiveStore store, ArchiveKeys keys, GroupId group, UUID lineage, NodeId node) {
-        this(store, keys, group, lineage, node, CompressionBudget.UNLIMITED);
+    ObjectWriter(
+            Environment environment, ArchiveStore store, ArchiveKeys keys, GroupId group, UUID lineage, NodeId node) {
+        this(environment, store, keys, group, lineage, node, CompressionBudget.UNLIMITED);
     }
 
     ObjectWriter(
-            ArchiveStore store, ArchiveKeys keys, GroupId group, UUID lineage, NodeId node, CompressionBudget budget) {
+            Environment environment,
+            ArchiveStore store,
+            ArchiveKeys keys,
+            GroupId group,
+            UUID lineage,
+            NodeId node,
+            CompressionBudget budget) {
+        this.environment = environment;
         this.budget = budget;
         this.store = store;
         this.keys = keys;
@@ -115,7 +125,7 @@ final class ObjectWriter {
         ArchiveHeader.Encoded best = null;
         for (int i = 0; i < FEW_TRIES || best == null && i < MOST_TRIES; i++) {
             ArchiveHeader.Encoded one =
-                    old.renewed(node, UUID.randomUUID(), keys.newest()).encode();
+                    old.renewed(node, environment.randomUuid(), keys.newest()).encode();
             String id = one.name().id();
             boolean isPreferred = isLog ? id.compareTo(before) < 0 : id.compareTo(before) > 0;
             if (isPreferred && (best == null || id.compareTo(best.name().id()) > 0 == isLog)) {
@@ -149,8 +159,8 @@ final class ObjectWriter {
                         epoch,
                         Math.max(0, timeMillis),
                         Math.max(0, beginMillis),
-                        Math.max(0, System.currentTimeMillis()),
-                        UUID.randomUUID(),
+                        Math.max(0, environment.currentTimeMillis()),
+                        environment.randomUuid(),
                         keys.newest(),
                         snapshot)
                 .encode();

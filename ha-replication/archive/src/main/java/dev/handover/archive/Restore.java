@@ -59,7 +59,7 @@ public final class Restore {
      * @param store is not closed by this class
      */
     public static Restore from(ArchiveStore store, GroupId group) {
-        return new Restore(WatchedStore.of(store), group);
+        return new Restore(ArchiveStores.watched(store), group);
     }
 
     /** Sets the keys of an encrypted archive. */
@@ -238,7 +238,7 @@ public final class Restore {
         IOException failure = new RestoreFailedException("the archive has no object of group " + history.group());
         for (Stored object : all) {
             try {
-                return RestoreObjects.patiently(() -> {
+                return objects.retries().call(() -> {
                     try (ObjectReader reader = objects.open(object)) {
                         return reader.header().node();
                     }

@@ -21,10 +21,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class RestoreChoice {
     private final ArchiveStore store;
+    private final Retries retries;
     private final ArchiveKeys keys;
 
     private RestoreChoice(ArchiveStore store, ArchiveKeys keys) {
         this.store = store;
+        retries = new Retries(store);
         this.keys = keys;
     }
 
@@ -38,12 +40,13 @@ final class RestoreChoice {
      */
     static List<ArchiveHistory> list(ArchiveStore store, ArchiveKeys keys, GroupId group, @Nullable UUID present)
             throws IOException {
+        Retries retries = new Retries(store);
         List<ArchiveHistory> histories = new ArrayList<>();
-        for (ArchiveHistory listed : RestoreObjects.patiently(() -> ArchiveHistory.list(store, group))) {
+        for (ArchiveHistory listed : retries.call(() -> ArchiveHistory.list(store, group))) {
             ArchiveHistory history = listed.hole() == null // otherwise objects may have been merged during the listing
                     ? listed
-                    : RestoreObjects.patiently(() -> ArchiveHistory.list(store, group, listed.lineage()));
-            history.beginsAt(RestoreObjects.patiently(() -> history.findBeginning(store)));
+                    : retries.call(() -> ArchiveHistory.list(store, group, listed.lineage()));
+            history.beginsAt(retries.call(() -> history.findBeginning(store)));
             histories.add(history);
         }
         new RestoreChoice(store, keys).sort(histories, present);
@@ -82,7 +85,7 @@ final class RestoreChoice {
         for (int i = manifests.size() - 1; i >= 0; i--) {
             Stored manifest = manifests.get(i);
             try {
-                return Math.min(began, RestoreObjects.patiently(() -> firstArchivedMillis(manifest)));
+                return Math.min(began, retries.call(() -> firstArchivedMillis(manifest)));
             } catch (DamagedObjectException | NoSuchFileException | AccessDeniedException e) {
                 continue; // the previous manifest gives the same result, or an earlier one
             }
@@ -107,7 +110,7 @@ final class RestoreChoice {
     private long createdMillis(Collection<Stored> objects) throws IOException {
         for (Stored object : objects) {
             try {
-                return RestoreObjects.patiently(() -> {
+                return retries.call(() -> {
                     try (ObjectReader in = open(object)) {
                         return in.header().createdAtMillis();
                     }

@@ -117,7 +117,7 @@ final class RestoreClock {
      */
     private @Nullable ArchiveHeader header(Stored log) throws IOException {
         try {
-            return RestoreObjects.patiently(() -> {
+            return objects.retries().call(() -> {
                 try (ObjectReader in = objects.open(log)) {
                     return in.header();
                 }

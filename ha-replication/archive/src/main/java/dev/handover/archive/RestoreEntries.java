@@ -120,7 +120,7 @@ final class RestoreEntries implements Closeable {
 
     private void failed(IOException failure) throws IOException {
         closeReader();
-        RestoreObjects.pauseAfter(++failures, failure);
+        objects.retries().pauseAfter(++failures, failure);
     }
 
     private void closeReader() {

@@ -5,6 +5,7 @@ import dev.handover.GroupId;
 import dev.handover.archive.ArchiveHistory.Stored;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VersionedConfiguration;
+import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
@@ -75,7 +76,7 @@ public record RestoreHistory(
 
     /** Lists the groups in an archive. */
     public static List<GroupId> groups(ArchiveStore archive) throws IOException {
-        ArchiveStore store = WatchedStore.of(archive);
+        ArchiveStore store = ArchiveStores.watched(archive);
         List<GroupId> groups = new ArrayList<>();
         String after = "";
         while (true) {
@@ -119,7 +120,7 @@ public record RestoreHistory(
     public static List<RestoreHistory> list(
             ArchiveStore archive, ArchiveKeys keys, GroupId group, @Nullable ConfigurationStore live)
             throws IOException {
-        ArchiveStore store = WatchedStore.of(archive);
+        ArchiveStore store = ArchiveStores.watched(archive);
         UUID present = live == null ? null : present(live, group);
         List<RestoreHistory> all = new ArrayList<>();
         for (ArchiveHistory history : RestoreChoice.list(store, keys, group, present)) {
@@ -151,8 +152,8 @@ public record RestoreHistory(
 
     private static @Nullable Configuration configuration(ConfigurationStore live, GroupId group) throws IOException {
         try {
-            return live.read(group)
-                    .get(10, TimeUnit.SECONDS)
+            return Environment.ofHolder(live)
+                    .get(live.read(group), 10, TimeUnit.SECONDS)
                     .map(VersionedConfiguration::configuration)
                     .orElse(null);
         } catch (ExecutionException | TimeoutException e) {
@@ -205,7 +206,7 @@ public record RestoreHistory(
         for (int i = 0; i < objects.size(); i += step) {
             Stored object = objects.get(i);
             try {
-                keys.add(RestoreObjects.patiently(() -> {
+                keys.add(new Retries(store).call(() -> {
                     try (ObjectReader in = new ObjectReader(
                             object.name(), store.get(object.name().toString()), ArchiveKeys.none())) {
                         return in.header().keyId();

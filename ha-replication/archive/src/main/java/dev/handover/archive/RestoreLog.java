@@ -149,7 +149,7 @@ final class RestoreLog {
                     throw e;
                 }
             } catch (IOException e) {
-                RestoreObjects.pauseAfter(failures, e);
+                objects.retries().pauseAfter(failures, e);
             }
         }
     }

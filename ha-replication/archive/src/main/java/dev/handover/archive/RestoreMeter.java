@@ -1,5 +1,6 @@
 package dev.handover.archive;
 
+import dev.handover.internal.Environment;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -9,15 +10,19 @@ import org.jspecify.annotations.Nullable;
 final class RestoreMeter {
     private static final long EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    private final Environment environment;
     private final Consumer<RestoreProgress> listener;
-    private final long begunNanos = System.nanoTime();
-    private long toldNanos = begunNanos;
+    private final long begunNanos;
+    private long toldNanos;
     private long total;
     private long bytes;
     private long index;
 
-    RestoreMeter(Consumer<RestoreProgress> listener) {
+    RestoreMeter(Environment environment, Consumer<RestoreProgress> listener) {
+        this.environment = environment;
         this.listener = listener;
+        begunNanos = environment.nanoTime();
+        toldNanos = begunNanos;
     }
 
     /** Sets how many more bytes have to be read, in addition to those already read. */
@@ -31,7 +36,7 @@ final class RestoreMeter {
 
     void read(long more) {
         bytes += more;
-        long now = System.nanoTime();
+        long now = environment.nanoTime();
         if (now - toldNanos >= EVERY_NANOS) {
             toldNanos = now;
             long elapsed = now - begunNanos;
@@ -50,7 +55,7 @@ final class RestoreMeter {
     }
 
     Duration elapsed() {
-        return Duration.ofNanos(System.nanoTime() - begunNanos);
+        return Duration.ofNanos(environment.nanoTime() - begunNanos);
     }
 
     private void tell(@Nullable Duration remaining) {

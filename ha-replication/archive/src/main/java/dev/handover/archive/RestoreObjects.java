@@ -1,29 +1,15 @@
 package dev.handover.archive;
 
 import dev.handover.archive.ArchiveHistory.Stored;
-import dev.handover.io.IoErrors;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.NoSuchFileException;
 import java.util.function.LongConsumer;
 
-/** Opens objects for a restore, and defines how often failures are retried. */
+/** Opens objects for a restore. */
 final class RestoreObjects {
-    /** Number of attempts in a row. They give a restarting store several seconds. */
-    static final int ATTEMPTS = 7;
-
-    private static final long PAUSE_MILLIS = 50;
-
-    /** A request that may fail because of a temporary problem of the store. */
-    @FunctionalInterface
-    interface Question<T> {
-        T ask() throws IOException;
-    }
-
     private final ArchiveStore store;
+    private final Retries retries;
     private final ArchiveKeys keys;
     private final LongConsumer progress;
 
@@ -34,6 +20,7 @@ final class RestoreObjects {
      */
     RestoreObjects(ArchiveStore store, ArchiveKeys keys, LongConsumer progress) {
         this.store = store;
+        retries = new Retries(store);
         this.keys = keys;
         this.progress = progress;
     }
@@ -58,35 +45,8 @@ final class RestoreObjects {
         return ArchiveHistory.list(store, history.group(), history.lineage());
     }
 
-    /** Repeats a request if the store fails. Damaged, missing and encrypted objects are not retried. */
-    static <T> T patiently(Question<T> question) throws IOException {
-        for (int failures = 1; ; failures++) {
-            try {
-                return question.ask();
-            } catch (DamagedObjectException | NoSuchFileException | RestoreFailedException e) {
-                throw e;
-            } catch (IOException e) {
-                pauseAfter(failures, e);
-            }
-        }
-    }
-
-    /** Waits before another attempt, or throws the failure after the last one. */
-    static void pauseAfter(int failures, IOException failure) throws IOException {
-        if (failures >= ATTEMPTS
-                || failure instanceof SilentStoreException
-                || failure instanceof AccessDeniedException) {
-            throw failure;
-        }
-        try {
-            Thread.sleep(PAUSE_MILLIS << failures);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            InterruptedIOException interrupted =
-                    new InterruptedIOException("interrupted after " + IoErrors.reason(failure));
-            interrupted.initCause(failure);
-            throw interrupted;
-        }
+    Retries retries() {
+        return retries;
     }
 
     private static final class Counted extends FilterInputStream {

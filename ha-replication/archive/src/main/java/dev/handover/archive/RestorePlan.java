@@ -4,6 +4,7 @@ import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.SpareSetting;
 import dev.handover.replication.recovery.CommittedPosition;
 import dev.handover.replication.recovery.FirstEpoch;
@@ -131,9 +132,10 @@ public final class RestorePlan {
      */
     public RestoreResult carryOut(Path dataDirectory, Consumer<RestoreProgress> progress)
             throws IOException, RestoreRefusedException {
-        RestoreMeter meter = new RestoreMeter(progress);
+        Environment environment = Environment.of(dataDirectory);
+        RestoreMeter meter = new RestoreMeter(environment, progress);
         try (RestoreDirectory directory = RestoreDirectory.create(dataDirectory, group())) {
-            UUID lineage = SpareSetting.lineageAfter(point.history().lineage(), UUID.randomUUID());
+            UUID lineage = SpareSetting.lineageAfter(point.history().lineage(), environment.randomUuid());
             long epoch = firstEpoch.epoch();
             RestoreLog log = new RestoreLog(restore.objects(meter::read), meter, point, lineage, epoch);
             ReplicaId replica = log.make(directory.group(), group(), node);

@@ -1,11 +1,11 @@
 package dev.handover.archive;
 
+import dev.handover.internal.Environment;
 import dev.handover.replication.storage.SnapshotSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * The content of a snapshot that is being archived. Its reader is slowed down so that compression uses at most a third
@@ -16,13 +16,16 @@ final class SnapshotInput extends InputStream {
     private static final int PAUSE_PER_WORK = 2;
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    private final Environment environment;
     private final SnapshotSource source;
     private long position;
     private long restedAt;
-    private long begunNanos = System.nanoTime();
+    private long begunNanos;
 
-    SnapshotInput(SnapshotSource source) {
+    SnapshotInput(Environment environment, SnapshotSource source) {
+        this.environment = environment;
         this.source = source;
+        begunNanos = environment.nanoTime();
     }
 
     @Override
@@ -37,10 +40,10 @@ final class SnapshotInput extends InputStream {
             return 0;
         }
         if (position - restedAt >= PORTION) {
-            long workNanos = System.nanoTime() - begunNanos;
-            LockSupport.parkNanos(Math.min(PAUSE_PER_WORK * workNanos, LONGEST_PAUSE_NANOS));
+            long workNanos = environment.nanoTime() - begunNanos;
+            environment.park(Math.min(PAUSE_PER_WORK * workNanos, LONGEST_PAUSE_NANOS));
             restedAt = position;
-            begunNanos = System.nanoTime();
+            begunNanos = environment.nanoTime();
         }
         int count = source.read(position, ByteBuffer.wrap(bytes, from, length));
         position += Math.max(0, count);

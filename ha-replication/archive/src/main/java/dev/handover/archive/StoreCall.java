@@ -1,5 +1,8 @@
 package dev.handover.archive;
 
+import dev.handover.internal.Environment;
+import dev.handover.internal.ManagedThread;
+import dev.handover.internal.Mutex;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -21,30 +24,47 @@ final class StoreCall<T> implements Runnable {
         T run(StoreCall<T> call) throws IOException;
     }
 
+    private final Environment environment;
+    private final String threadName;
     private final String what;
     private final Operation<T> operation;
     private final long longestNanos;
     private final Consumer<StoreCall<T>> whenEnded;
-    private final CompletableFuture<T> result = new CompletableFuture<>();
-    private volatile long movedNanos = System.nanoTime();
+    private final CompletableFuture<T> result;
+    /** Held while the content is read, which may wait. */
+    private final Mutex reading;
+
+    private volatile long movedNanos;
     /** Whether the store has received the whole content and only has to complete the object. */
     private volatile boolean ends;
 
     private @Nullable Thread thread;
-    private @Nullable Thread interrupter;
+    private @Nullable ManagedThread interrupter;
     private volatile boolean givenUp;
 
     /**
      * Creates a call, which a thread then has to run.
      *
+     * @param threadName prefix of the name of the thread that interrupts the operation
      * @param longestNanos longest time without progress
      * @param whenEnded called on the thread of the operation, even if the caller no longer waits for it
      */
-    StoreCall(String what, long longestNanos, Operation<T> operation, Consumer<StoreCall<T>> whenEnded) {
+    StoreCall(
+            Environment environment,
+            String threadName,
+            String what,
+            long longestNanos,
+            Operation<T> operation,
+            Consumer<StoreCall<T>> whenEnded) {
+        this.environment = environment;
+        this.threadName = threadName;
         this.what = what;
         this.operation = operation;
         this.longestNanos = longestNanos;
         this.whenEnded = whenEnded;
+        result = environment.newFuture();
+        reading = new Mutex(environment);
+        movedNanos = environment.nanoTime();
     }
 
     @Override
@@ -73,7 +93,7 @@ final class StoreCall<T> implements Runnable {
      * Clears an interrupt that was meant for this operation, so that it does not affect the next one on this thread.
      */
     private void forgetInterrupt() {
-        Thread late;
+        ManagedThread late;
         synchronized (this) {
             thread = null;
             late = interrupter;
@@ -84,10 +104,10 @@ final class StoreCall<T> implements Runnable {
         Thread.interrupted();
     }
 
-    private static void awaitEnd(Thread interrupter) {
+    private static void awaitEnd(ManagedThread interrupter) {
         while (interrupter.isAlive()) {
             try {
-                interrupter.join();
+                interrupter.join(Environment.FOREVER);
             } catch (InterruptedException e) {
                 continue; // this is the interrupt that was awaited
             }
@@ -98,11 +118,11 @@ final class StoreCall<T> implements Runnable {
     T await(String store) throws IOException {
         while (true) {
             try {
-                return result.get(Math.max(1, leftNanos()), TimeUnit.NANOSECONDS);
+                return environment.get(result, Math.max(1, leftNanos()), TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
                 if (leftNanos() <= 0) {
-                    String reason = what + " made no progress for " + seconds(System.nanoTime() - movedNanos) + " s: "
-                            + store + " does not answer";
+                    String reason = what + " made no progress for " + seconds(environment.nanoTime() - movedNanos)
+                            + " s: " + store + " does not answer";
                     giveUp(reason);
                     throw new SilentStoreException(reason);
                 }
@@ -128,26 +148,36 @@ final class StoreCall<T> implements Runnable {
     }
 
     private long leftNanos() {
-        return movedNanos + (ends ? WatchedStore.LONGEST_END_NANOS : longestNanos) - System.nanoTime();
+        return movedNanos + (ends ? WatchedStore.LONGEST_END_NANOS : longestNanos) - environment.nanoTime();
     }
 
     /** Interrupts the operation, which can then read no more of its content. The caller receives the reason. */
     void giveUp(String reason) {
-        synchronized (this) {
-            if (givenUp) {
+        reading.lock();
+        try {
+            if (!interrupt()) {
                 return;
             }
-            givenUp = true;
-            Thread running = thread;
-            if (running != null) {
-                // Interrupting a thread that uses a FileChannel closes the channel, which waits for the file system.
-                Thread now = new Thread(running::interrupt, running.getName() + "-interrupt");
-                now.setDaemon(true);
-                interrupter = now;
-                now.start();
-            }
+        } finally {
+            reading.unlock();
         }
         result.completeExceptionally(new IOException(reason));
+    }
+
+    /** Returns false if the operation was given up before. */
+    private synchronized boolean interrupt() {
+        if (givenUp) {
+            return false;
+        }
+        givenUp = true;
+        Thread running = thread;
+        if (running != null) {
+            // Interrupting a thread that uses a FileChannel closes the channel, which waits for the file system.
+            ManagedThread now = environment.newThread(threadName + "-interrupt", running::interrupt);
+            interrupter = now;
+            now.start();
+        }
+        return true;
     }
 
     boolean isGivenUp() {
@@ -155,7 +185,7 @@ final class StoreCall<T> implements Runnable {
     }
 
     long silentNanos() {
-        return System.nanoTime() - movedNanos;
+        return environment.nanoTime() - movedNanos;
     }
 
     @Override
@@ -181,14 +211,17 @@ final class StoreCall<T> implements Runnable {
 
             @Override
             public int read(byte[] bytes, int from, int length) throws IOException {
-                synchronized (StoreCall.this) {
+                reading.lock();
+                try {
                     if (givenUp) {
                         throw new InterruptedIOException(what + " was given up");
                     }
                     int count = content.read(bytes, from, length);
                     ends = count < 0;
-                    movedNanos = System.nanoTime();
+                    movedNanos = environment.nanoTime();
                     return count;
+                } finally {
+                    reading.unlock();
                 }
             }
         };

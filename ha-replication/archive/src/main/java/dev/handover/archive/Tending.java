@@ -5,6 +5,7 @@ import dev.handover.archive.ArchiveHistory.Stored;
 import dev.handover.archive.ArchiveManifest.Lost;
 import dev.handover.archive.ArchiveName.Kind;
 import dev.handover.event.HaEvent.ArchiveStep;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.storage.SnapshotInfo;
 import java.io.IOException;
@@ -34,6 +35,7 @@ final class Tending {
     private static final long MOST_HEAL_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final long ABANDONED_NANOS = TimeUnit.DAYS.toNanos(1);
 
+    private final Environment environment;
     private final Upkeep upkeep;
     private final ArchiveSource source;
     private final ArchiveSettings settings;
@@ -54,6 +56,7 @@ final class Tending {
     private final Set<String> unmergeable = new HashSet<>();
 
     Tending(
+            Environment environment,
             Upkeep upkeep,
             ArchiveSource source,
             ArchiveSettings settings,
@@ -61,13 +64,14 @@ final class Tending {
             KeyTrial trial,
             Upkeep.Teller teller,
             LongSupplier clock) {
+        this.environment = environment;
         this.upkeep = upkeep;
         this.source = source;
         this.settings = settings;
         this.store = store;
         this.teller = teller;
         this.clock = clock;
-        inspection = new Inspection(store, settings.keys(), trial);
+        inspection = new Inspection(environment, store, settings.keys(), trial);
         renewals = new KeyRenewal(
                 store,
                 settings.keys(),
@@ -110,8 +114,8 @@ final class Tending {
         long end = upkeep.archivedTo();
         ArchiveHistory history = ArchiveHistory.list(store, source.group(), current);
         List<Stored> listed = history.all();
-        Inventory inventory = new Inventory(store, settings, history);
-        ArchiveManifest previous = inventory.newest();
+        Inventory inventory = new Inventory(environment, store, settings, history);
+        ArchiveManifest previous = Inventory.newest(store, settings.keys(), history);
         long nowNanos = clock.getAsLong();
         ArchiveAge age = age(previous, history, nowNanos);
         Damage found = Damage.of(inspection.findings(history, previous, young), previous);
@@ -122,14 +126,19 @@ final class Tending {
         upkeep.listed(history, end);
 
         ObjectWriter objects = new ObjectWriter(
-                store, settings.keys(), source.group(), current, source.self().node());
-        Healing healing = new Healing(source, objects, history, configuration);
+                environment,
+                store,
+                settings.keys(),
+                source.group(),
+                current,
+                source.self().node());
+        Healing healing = new Healing(environment, source, objects, history, configuration);
         report(found.fresh(), end);
         boolean heals = found.fresh().isEmpty() || nowNanos - healNanos >= 0;
         if (heals) {
             heal(history, healing, found.fresh(), keptFrom, end);
         }
-        long renewal = renewals.renew(history, objects, System.currentTimeMillis());
+        long renewal = renewals.renew(history, objects, environment.currentTimeMillis());
         Merging merging = new Merging(store, settings.keys(), objects, unmergeable);
         merging.merge(history);
 

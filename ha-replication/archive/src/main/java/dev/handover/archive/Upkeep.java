@@ -4,6 +4,7 @@ import dev.handover.Configuration;
 import dev.handover.archive.ArchiveHistory.Range;
 import dev.handover.archive.ArchiveHistory.Stored;
 import dev.handover.event.HaEvent.ArchiveStep;
+import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
@@ -85,6 +86,7 @@ final class Upkeep {
     private @Nullable ArchiveName seen;
 
     Upkeep(
+            Environment environment,
             ArchiveSource source,
             ArchiveSettings settings,
             ArchiveStore store,
@@ -97,7 +99,7 @@ final class Upkeep {
         this.settings = settings;
         this.store = store;
         this.clock = clock;
-        tending = new Tending(this, source, settings, store, trial, teller, clock);
+        tending = new Tending(environment, this, source, settings, store, trial, teller, clock);
         nextNanos = clock.getAsLong();
         lookNanos = nextNanos;
         others = new OtherHistories(store, source.group(), teller, nextNanos);
@@ -354,7 +356,7 @@ final class Upkeep {
         List<Stored> all = manifests.manifests();
         ArchiveName last = all.isEmpty() ? null : all.get(all.size() - 1).name();
         if (last != null && !last.equals(seen)) {
-            ArchiveManifest manifest = new Inventory(store, settings, manifests).newest();
+            ArchiveManifest manifest = Inventory.newest(store, settings.keys(), manifests);
             damage = manifest == null ? Damage.NONE : Damage.shown(manifest);
             unreadable = "";
             seen = last;

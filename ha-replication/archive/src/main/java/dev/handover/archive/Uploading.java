@@ -20,7 +20,7 @@ final class Uploading {
     private final ArchiveSource source;
     private final Upkeep upkeep;
     private final StoreTrouble trouble;
-    private final long sinceNanos = System.nanoTime();
+    private final long sinceNanos;
 
     private HistoryProgress history;
     /** Whether another node is responsible, which makes no progress. */
@@ -40,6 +40,7 @@ final class Uploading {
         this.group = group;
         source = group.source();
         upkeep = group.upkeep();
+        sinceNanos = group.environment().nanoTime();
         this.trouble = trouble;
         this.history = history;
         this.replaces = replaces;
@@ -87,7 +88,8 @@ final class Uploading {
             current = passGap(configuration, current.archivedTo());
             uploader = current;
         }
-        long now = System.nanoTime(); // before the index: what is committed in between is not claimed to be archived
+        long now = group.environment()
+                .nanoTime(); // before the index: what is committed in between is not claimed to be archived
         history.mark(source.lastIndex(), now);
         Stored stored = current.upload(configuration, pace != GroupArchiver.Pace.REGULAR);
         if (stored != null) {
@@ -136,14 +138,15 @@ final class Uploading {
     private LogUploader newUploader(Configuration configuration) {
         return new LogUploader(
                 source,
-                group.memory(),
+                group.resources(),
                 new ObjectWriter(
+                        group.environment(),
                         group.store(),
                         group.settings().keys(),
                         source.group(),
                         configuration.lineage(),
                         source.self().node(),
-                        group.budget()),
+                        group.resources().budget()),
                 group.settings().interval().toNanos(),
                 history.archivedTo());
     }
@@ -183,7 +186,7 @@ final class Uploading {
 
     /** Whether the node that this one replaces, or another one, uploads again. Looks from time to time. */
     boolean isReplaced() throws IOException {
-        if (!replaces || history.sinceLookNanos(System.nanoTime()) < Watching.LOOK_NANOS) {
+        if (!replaces || history.sinceLookNanos(group.environment().nanoTime()) < Watching.LOOK_NANOS) {
             return false;
         }
         boolean any = false;

@@ -1,20 +1,19 @@
 package dev.handover.archive;
 
+import dev.handover.internal.Environment;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The application's store, with a time limit for its operations. The caller stops waiting after a minute without
  * progress, and when the node is closed. Operations run on other threads, which are then interrupted. A thread may stay
  * behind in a file system that does not answer. Exceptions of every kind become {@link IOException}s. Any thread.
  */
-final class WatchedStore implements ArchiveStore {
+final class WatchedStore implements ArchiveStore, Environment.Holder {
     static final long LONGEST_NANOS = TimeUnit.MINUTES.toNanos(1);
     /**
      * Time limit after the store has received an object's whole content. Assembling the parts of a large object may
@@ -30,10 +29,14 @@ final class WatchedStore implements ArchiveStore {
 
     private static final int READ = 64 << 10;
 
+    private final Environment environment;
     private final ArchiveStore store;
+    private final String threadName;
     private final long longestNanos;
-    private final ThreadPoolExecutor threads;
-    private final Set<StoreCall<?>> calls = new HashSet<>();
+    private final StoreThreads threads;
+    /** The operations that have not returned, newest first. */
+    private final Deque<StoreCall<?>> calls = new ArrayDeque<>();
+
     private boolean closed;
 
     /**
@@ -41,28 +44,25 @@ final class WatchedStore implements ArchiveStore {
      *
      * @param name prefix of the threads' names
      */
-    WatchedStore(ArchiveStore store, String name) {
-        this(store, name, LONGEST_NANOS);
+    WatchedStore(Environment environment, ArchiveStore store, String name) {
+        this(environment, store, name, LONGEST_NANOS);
     }
 
-    WatchedStore(ArchiveStore store, String name, long longestNanos) {
+    WatchedStore(Environment environment, ArchiveStore store, String name, long longestNanos) {
+        this.environment = environment;
         this.store = store;
+        threadName = name + "-store";
         this.longestNanos = longestNanos;
-        AtomicInteger number = new AtomicInteger();
-        threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
-            Thread thread = new Thread(task, name + "-store-" + number.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        });
+        threads = new StoreThreads(environment, threadName);
     }
 
-    /** Returns a watched store for reading an archive. Its threads end on their own. */
-    static ArchiveStore of(ArchiveStore store) {
-        return store instanceof WatchedStore ? store : new WatchedStore(store, "handover-archive");
+    @Override
+    public Environment environment() {
+        return environment;
     }
 
     private <T> T call(String what, StoreCall.Operation<T> operation) throws IOException {
-        StoreCall<T> call = new StoreCall<>(what, longestNanos, operation, this::ended);
+        StoreCall<T> call = new StoreCall<>(environment, threadName, what, longestNanos, operation, this::ended);
         synchronized (calls) {
             if (closed) {
                 throw new IOException("the archive was closed");
@@ -70,7 +70,7 @@ final class WatchedStore implements ArchiveStore {
             if (calls.stream().filter(StoreCall::isGivenUp).count() >= MOST_LEFT) {
                 throw new SilentStoreException(silence());
             }
-            calls.add(call);
+            calls.push(call);
             threads.execute(call);
         }
         return call.await(toString());
@@ -136,12 +136,13 @@ final class WatchedStore implements ArchiveStore {
 
     /** Gives up all running operations and refuses new ones. The store itself stays open. Returns at once. */
     void end() {
-        Set<StoreCall<?>> left;
+        List<StoreCall<?>> left;
         synchronized (calls) {
             closed = true;
-            left = new HashSet<>(calls);
+            left = List.copyOf(calls);
             threads.shutdown();
         }
+        // newest first, because an upload may be waiting for a later call that reads its content
         left.forEach(call -> call.giveUp("the archive was closed"));
     }
 
@@ -150,7 +151,7 @@ final class WatchedStore implements ArchiveStore {
      * than the given time.
      */
     boolean awaitEnd(long nanos) throws InterruptedException {
-        return threads.awaitTermination(nanos, TimeUnit.NANOSECONDS);
+        return threads.awaitEnd(nanos);
     }
 
     /** An object that is being read. One thread at a time. */
@@ -211,20 +212,25 @@ final class WatchedStore implements ArchiveStore {
             }
         }
 
-        private synchronized void left() throws IOException {
-            inside = false;
-            if (closed) {
-                in.close();
+        private void left() throws IOException {
+            synchronized (this) {
+                inside = false;
+                if (!closed) {
+                    return;
+                }
             }
+            in.close();
         }
 
         @Override
-        public synchronized void close() throws IOException {
-            if (!closed) {
+        public void close() throws IOException {
+            boolean closes;
+            synchronized (this) {
+                closes = !closed && !inside;
                 closed = true;
-                if (!inside) {
-                    in.close();
-                }
+            }
+            if (closes) {
+                in.close();
             }
         }
     }

@@ -38,7 +38,7 @@ final class Watching {
      * @return whether this node has to upload, because no other node does
      */
     boolean look(int rank, boolean failed) throws IOException {
-        long now = System.nanoTime();
+        long now = group.environment().nanoTime();
         long lastIndex = group.source().lastIndex();
         if (!failed && history.isCompleteKnown() && lastIndex <= history.archivedTo()) {
             history.complete(now);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.archive.ArchiveHistory.Range;
 import dev.handover.archive.ArchiveHistory.Stored;
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.LogEntry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +31,11 @@ class ArchiveFixtureTest {
             ArchiveSettings settings = ArchiveSettings.of(FileArchiveStore.open(directory))
                     .withKeys(name.equals("plain") ? ArchiveKeys.none() : KEYS);
             GroupArchiver archiver = new GroupArchiver(
-                    source, settings, settings.store(), event -> {}, new CompressionBudget(), new ArchiveMemory());
+                    source,
+                    settings,
+                    settings.store(),
+                    event -> {},
+                    new ArchiveResources(Environment.SYSTEM, () -> {}));
             archiver.step();
             archiver.hurry();
             archiver.step();

@@ -7,6 +7,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.archive.ArchiveHistory.Range;
 import dev.handover.archive.ArchiveHistory.Stored;
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.LogEntry.Kind;
 import dev.handover.replication.protocol.SnapshotPosition;
@@ -38,7 +39,7 @@ class ArchiveFormatTest {
     }
 
     private ObjectWriter writer(ArchiveKeys keys) {
-        return new ObjectWriter(store, keys, GROUP, LINEAGE, NodeId.of("a"));
+        return new ObjectWriter(Environment.SYSTEM, store, keys, GROUP, LINEAGE, NodeId.of("a"));
     }
 
     private List<LogEntry> entries(long first, int count) {

@@ -13,6 +13,7 @@ import dev.handover.archive.ArchiveHistory.Stored;
 import dev.handover.archive.ArchiveName.Kind;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.ArchiveStep;
+import dev.handover.internal.Environment;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,8 +42,7 @@ class ArchiveHealingTest {
                 ArchiveSettings.of(store).withRetention(RETENTION).withKeys(keys),
                 store,
                 event -> events.add((HaEvent.Archive) event),
-                new CompressionBudget(),
-                new ArchiveMemory(),
+                new ArchiveResources(Environment.SYSTEM, () -> {}),
                 clock::get);
     }
 
@@ -284,7 +284,12 @@ class ArchiveHealingTest {
         archive(archiver(source, right), source, 3);
         FakeSource wrong = replica("b", 50);
         ObjectWriter objects = new ObjectWriter(
-                store, keys("k", 1), GROUP, LINEAGE, wrong.self().node());
+                Environment.SYSTEM,
+                store,
+                keys("k", 1),
+                GROUP,
+                LINEAGE,
+                wrong.self().node());
         EntryWriter entries = new EntryWriter();
         wrong.read(31, 1 << 20).forEach(entries::add);
         Stored unreadable = objects.log(31, 50, 5, wrong.timeMillis(), entries);

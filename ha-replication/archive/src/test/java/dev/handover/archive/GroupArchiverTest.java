@@ -8,6 +8,7 @@ import dev.handover.Await;
 import dev.handover.archive.ArchiveHistory.Stored;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.ArchiveStep;
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.LogEntry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,8 +38,7 @@ class GroupArchiverTest {
                 settings,
                 store,
                 event -> events.add((HaEvent.Archive) event),
-                new CompressionBudget(),
-                memory,
+                new ArchiveResources(Environment.SYSTEM, new CompressionBudget(Environment.SYSTEM), memory, () -> {}),
                 clock::get);
         archiver.step();
         archiver.hurry(); // what is committed is uploaded at once

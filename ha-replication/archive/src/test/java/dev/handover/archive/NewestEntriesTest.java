@@ -2,11 +2,13 @@ package dev.handover.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class NewestEntriesTest {
@@ -14,6 +16,9 @@ class NewestEntriesTest {
     private static final long NONE = Long.MAX_VALUE;
 
     private final ArchiveMemory memory = new ArchiveMemory(20L << 20);
+    private final AtomicInteger wakes = new AtomicInteger();
+    private final ArchiveResources resources =
+            new ArchiveResources(Environment.SYSTEM, CompressionBudget.UNLIMITED, memory, wakes::incrementAndGet);
     private final NewestEntries newest = new NewestEntries();
 
     private static List<LogEntry> entries(long first, int count, int bytes) {
@@ -27,19 +32,19 @@ class NewestEntriesTest {
     @Test
     void shouldKeepNothingBeforeItIsAskedAndAfterItsEnd() {
         newest.add(entries(1, 10, 100));
-        assertThat(newest.firstIndex(memory)).isEqualTo(NONE);
+        assertThat(newest.firstIndex(resources)).isEqualTo(NONE);
         newest.add(entries(11, 10, 100));
-        assertThat(newest.firstIndex(memory)).isEqualTo(11);
+        assertThat(newest.firstIndex(resources)).isEqualTo(11);
         newest.end();
-        assertThat(newest.firstIndex(memory)).isEqualTo(NONE);
+        assertThat(newest.firstIndex(resources)).isEqualTo(NONE);
         newest.add(entries(21, 10, 100));
-        assertThat(newest.firstIndex(memory)).isEqualTo(NONE);
+        assertThat(newest.firstIndex(resources)).isEqualTo(NONE);
         assertThat(memory.used()).isZero();
     }
 
     @Test
     void shouldGiveEntriesThatAreEnoughForAnObjectOrHaveWaited() {
-        newest.firstIndex(memory);
+        newest.firstIndex(resources);
         newest.add(entries(1, 10, 100));
         assertThat(newest.take(1, HOUR)).isNull();
         newest.add(entries(11, 10, 1 << 20));
@@ -57,31 +62,31 @@ class NewestEntriesTest {
 
     @Test
     void shouldDropTheOldestEntriesWhenTheMemoryOfAllGroupsIsUsedUp() {
-        newest.firstIndex(memory);
+        newest.firstIndex(resources);
         newest.add(entries(1, 15, 1 << 20));
-        assertThat(newest.firstIndex(memory)).isEqualTo(1);
+        assertThat(newest.firstIndex(resources)).isEqualTo(1);
         newest.add(entries(16, 10, 1 << 20));
-        assertThat(newest.firstIndex(memory)).isEqualTo(9);
+        assertThat(newest.firstIndex(resources)).isEqualTo(9);
         memory.use(30 << 20); // another group
         newest.add(entries(26, 1, 1));
-        assertThat(newest.firstIndex(memory)).isEqualTo(NONE);
+        assertThat(newest.firstIndex(resources)).isEqualTo(NONE);
         assertThat(memory.used()).isEqualTo(30 << 20);
     }
 
     /** A snapshot takes the place of what the replica has not received. */
     @Test
     void shouldBeginAgainBehindAGap() {
-        newest.firstIndex(memory);
+        newest.firstIndex(resources);
         newest.add(entries(1, 5, 10));
         newest.add(entries(100, 5, 10));
-        assertThat(newest.firstIndex(memory)).isEqualTo(100);
+        assertThat(newest.firstIndex(resources)).isEqualTo(100);
         assertThat(newest.take(6, 0)).isNull();
         assertThat(Objects.requireNonNull(newest.take(100, 0)).firstIndex()).isEqualTo(100);
     }
 
     @Test
     void shouldUseTheSameMemoryAgainAndLetGoOfWhatIsNotNeeded() {
-        newest.firstIndex(memory);
+        newest.firstIndex(resources);
         for (int i = 0; i < 5; i++) {
             newest.add(entries(1 + 8L * i, 8, 1 << 20));
             newest.release(Objects.requireNonNull(newest.take(1 + 8L * i, HOUR)));
@@ -91,5 +96,18 @@ class NewestEntriesTest {
         assertThat(memory.free()).as("used since").isBetween(1, 34);
         memory.trim();
         assertThat(memory.free()).isZero();
+    }
+
+    @Test
+    void shouldWakeTheArchiverOnceForEachObject() {
+        newest.add(entries(1, 1, 10));
+        assertThat(wakes).as("while nothing is kept").hasValue(0);
+        newest.firstIndex(resources);
+        newest.add(entries(2, 1, 10));
+        newest.add(entries(3, 1, 10));
+        assertThat(wakes).hasValue(1);
+        newest.release(Objects.requireNonNull(newest.take(2, 0)));
+        newest.add(entries(4, 1, 10));
+        assertThat(wakes).hasValue(2);
     }
 }

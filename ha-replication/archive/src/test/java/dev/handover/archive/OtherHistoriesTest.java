@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.NodeId;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.ArchiveStep;
+import dev.handover.internal.Environment;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,8 +35,7 @@ class OtherHistoriesTest {
                 settings,
                 store,
                 event -> events.add((HaEvent.Archive) event),
-                new CompressionBudget(),
-                new ArchiveMemory(),
+                new ArchiveResources(Environment.SYSTEM, () -> {}),
                 clock::get);
     }
 
@@ -53,7 +53,7 @@ class OtherHistoriesTest {
         for (long i = first; i < first + 5; i++) {
             entries.add(RestoreTestArchive.entry(i));
         }
-        new ObjectWriter(store, ArchiveKeys.none(), GROUP, lineage, NodeId.of("a"))
+        new ObjectWriter(Environment.SYSTEM, store, ArchiveKeys.none(), GROUP, lineage, NodeId.of("a"))
                 .log(first, first + 4, epoch, 1_000, entries);
     }
 
@@ -201,7 +201,9 @@ class OtherHistoriesTest {
         assertThat(steps()).containsExactly(ArchiveStep.STARTED, ArchiveStep.SHARED);
     }
 
-    /** A machine's image was copied with everything, also ZooKeeper's data, so that both clusters have the same history. */
+    /**
+     * A machine's image was copied with everything, also ZooKeeper's data, so that both clusters have the same history.
+     */
     @Test
     void shouldReportACopyWithTheSameHistory() throws IOException {
         commit();

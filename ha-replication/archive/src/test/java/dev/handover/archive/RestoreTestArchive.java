@@ -5,6 +5,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.archive.ArchiveHistory.Stored;
 import dev.handover.archive.ArchiveManifest.Gap;
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.replication.storage.SnapshotInfo;
@@ -65,7 +66,7 @@ final class RestoreTestArchive implements ArchiveStore {
     RestoreTestArchive(ArchiveKeys keys, UUID lineage) {
         this.keys = keys;
         this.lineage = lineage;
-        writer = new ObjectWriter(this, keys, GROUP, lineage, NodeId.of("b"));
+        writer = new ObjectWriter(Environment.SYSTEM, this, keys, GROUP, lineage, NodeId.of("b"));
     }
 
     /** Objects are told apart by the millisecond in which they were made. */

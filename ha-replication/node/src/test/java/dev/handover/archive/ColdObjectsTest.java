@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.handover.archive.ArchiveHistory.Stored;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.internal.Environment;
 import dev.handover.replication.InMemoryConfigurationStore;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -37,8 +38,7 @@ class ColdObjectsTest {
                 ArchiveSettings.of(store).withRetention(Duration.ofDays(30)),
                 store,
                 event -> {},
-                new CompressionBudget(),
-                new ArchiveMemory(),
+                new ArchiveResources(Environment.SYSTEM, () -> {}),
                 clock::get);
     }
 

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.internal.Environment;
 import dev.handover.replication.InMemoryConfigurationStore;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,8 +66,7 @@ class KeyRotationTest {
                 ArchiveSettings.of(store).withRetention(retention).withKeys(ArchiveKeys.of(keys)),
                 store,
                 event -> {},
-                new CompressionBudget(),
-                new ArchiveMemory());
+                new ArchiveResources(Environment.SYSTEM, () -> {}));
         for (int i = 0; i < 4; i++) { // as many as replace all manifests, and one
             source.commit(10);
             archiver.step();

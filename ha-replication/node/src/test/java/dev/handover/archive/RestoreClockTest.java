@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.NodeId;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.internal.Environment;
 import dev.handover.replication.InMemoryConfigurationStore;
 import dev.handover.replication.protocol.LogEntry;
 import java.io.IOException;
@@ -41,7 +42,7 @@ class RestoreClockTest {
             time += everyMillis;
             entries.add(new LogEntry(++index, 1, time, LogEntry.Kind.COMMAND, 0, 0, 0, new byte[1]));
         }
-        new ObjectWriter(archive, ArchiveKeys.none(), GROUP, LINEAGE, NodeId.of("a"))
+        new ObjectWriter(Environment.SYSTEM, archive, ArchiveKeys.none(), GROUP, LINEAGE, NodeId.of("a"))
                 .log(first, index, 1, time, entries);
     }
 

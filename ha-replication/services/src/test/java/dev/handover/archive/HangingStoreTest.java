@@ -12,6 +12,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Tier;
 import dev.handover.archive.rehearsal.Rehearsal;
+import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.InMemoryConfigurationStore;
 import dev.handover.replication.InMemoryNetwork;
@@ -113,7 +114,7 @@ class HangingStoreTest {
 
     @Test
     void shouldGiveUpWhatMakesNoProgress() throws Exception {
-        WatchedStore watched = new WatchedStore(new Hanging(), "test", 50_000_000);
+        WatchedStore watched = new WatchedStore(Environment.SYSTEM, new Hanging(), "test", 50_000_000);
         assertThat(watched.putIfAbsent("a", new ByteArrayInputStream(new byte[9])))
                 .isTrue();
         hangs = true;

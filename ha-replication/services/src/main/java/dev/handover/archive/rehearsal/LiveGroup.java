@@ -2,6 +2,7 @@ package dev.handover.archive.rehearsal;
 
 import dev.handover.GroupId;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.replication.recovery.CommitQuestion;
 import dev.handover.replication.recovery.CommittedPosition;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class LiveGroup {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
+    private final Environment environment;
     private final @Nullable ConfigurationStore store;
     private final GroupId group;
     private boolean answered;
@@ -23,7 +25,8 @@ final class LiveGroup {
     private String unknown = "the live group was not asked; give its configuration store to Rehearsal.live";
     private Duration waited = Duration.ZERO;
 
-    LiveGroup(@Nullable ConfigurationStore store, GroupId group) {
+    LiveGroup(Environment environment, @Nullable ConfigurationStore store, GroupId group) {
+        this.environment = environment;
         this.store = store;
         this.group = group;
     }
@@ -43,7 +46,7 @@ final class LiveGroup {
         if (store == null) {
             return;
         }
-        long begun = System.nanoTime();
+        long begun = environment.nanoTime();
         try {
             CommitQuestion.Answer answer = CommitQuestion.ask(store, group, PATIENCE);
             committed = answer.committed();
@@ -52,7 +55,7 @@ final class LiveGroup {
         } catch (IOException e) {
             unknown = "the live group cannot be asked: " + IoErrors.reason(e);
         }
-        waited = Duration.ofNanos(System.nanoTime() - begun);
+        waited = Duration.ofNanos(environment.nanoTime() - begun);
     }
 
     /** Returns how long {@link #ask} took. That time is not part of a restore. */

@@ -10,8 +10,11 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.Membership;
 import dev.handover.coordination.VersionedConfiguration;
+import dev.handover.internal.Environment;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +22,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -29,20 +31,17 @@ import java.util.stream.Collectors;
  * A configuration store in memory, for a single node. It keeps no records. Everything runs on one thread, which ends
  * with the store.
  */
-final class PrivateStore implements ConfigurationStore, Membership {
-    private final ExecutorService executor = Executors.newSingleThreadExecutor(task -> {
-        Thread thread = new Thread(task, "handover-rehearsal-store");
-        thread.setDaemon(true);
-        return thread;
-    });
+final class PrivateStore implements ConfigurationStore, Membership, Environment.Holder {
+    private final Environment environment;
+    private final ExecutorService executor;
     private final Map<GroupId, VersionedConfiguration> configurations = new HashMap<>();
     private final Map<ReplicaId, Long> boots = new HashMap<>();
-    private final Map<Object, Watch> watches = new HashMap<>();
+    private final Map<Object, Watch> watches = new LinkedHashMap<>();
 
     private final Runnable whenClosed;
 
-    PrivateStore() {
-        this(() -> {});
+    PrivateStore(Environment environment) {
+        this(environment, () -> {});
     }
 
     /**
@@ -50,15 +49,22 @@ final class PrivateStore implements ConfigurationStore, Membership {
      *
      * @param whenClosed called once, when the node that uses this store has ended
      */
-    PrivateStore(Runnable whenClosed) {
+    PrivateStore(Environment environment, Runnable whenClosed) {
+        this.environment = environment;
         this.whenClosed = whenClosed;
+        executor = environment.newPool("handover-rehearsal-store", 1, Duration.ofMinutes(1));
+    }
+
+    @Override
+    public Environment environment() {
+        return environment;
     }
 
     private record Watch(GroupId group, Consumer<VersionedConfiguration> listener) {}
 
     private <T> CompletableFuture<T> later(Supplier<T> task) {
         try {
-            return CompletableFuture.supplyAsync(task, executor);
+            return environment.<T>newFuture().completeAsync(task, executor);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(new IOException("the store is closed", e));
         }

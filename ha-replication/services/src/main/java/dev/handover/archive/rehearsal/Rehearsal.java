@@ -11,6 +11,7 @@ import dev.handover.archive.RestoreProgress;
 import dev.handover.archive.RestoreRefusedException;
 import dev.handover.continuity.Continuity;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.io.internal.FileSystemRules;
 import dev.handover.logging.Loggers;
@@ -21,6 +22,7 @@ import dev.handover.replication.StateMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -136,9 +138,9 @@ public final class Rehearsal {
      * like any other node.
      */
     public static HaNode lonelyNode(NodeId id) {
-        Path data = Path.of(System.getProperty("java.io.tmpdir"), "handover-rehearsal-" + UUID.randomUUID());
+        Path data = newName(systemTemporary());
         return HaNode.builder(id)
-                .configurationStore(new PrivateStore(() -> deleteIfPossible(data)))
+                .configurationStore(new PrivateStore(Environment.of(data), () -> deleteIfPossible(data)))
                 .transport(new NoTransport())
                 .dataDirectory(data)
                 .learner(true)
@@ -158,14 +160,15 @@ public final class Rehearsal {
                         + " named '{}'. The live group is not changed, and nothing is lost",
                 group,
                 NODE);
-        LiveGroup asked = new LiveGroup(live, group);
+        Environment environment = environment();
+        LiveGroup asked = new LiveGroup(environment, live, group);
         RestoreHistory history = history();
         Consumer<Restore> choice = restore -> {
             if (history != null) {
                 restore.history(history.lineage());
             }
         };
-        long begun = System.nanoTime();
+        long begun = environment.nanoTime();
         // The group is asked after the newest state was found: what is acknowledged but not archived by then would be
         // lost.
         Restored newest = restore(choice, asked::ask);
@@ -180,7 +183,7 @@ public final class Rehearsal {
                 loss.time(),
                 loss.entries(),
                 comparison.index,
-                Instant.now(),
+                environment.now(),
                 loss.unknown(),
                 comparison.missing);
         record(report);
@@ -261,11 +264,8 @@ public final class Rehearsal {
      * @param found called when the state was found in the archive
      */
     private Restored restore(Consumer<Restore> choice, Runnable found) throws IOException, RestoreRefusedException {
-        Path parent = directory;
-        Path temporary = parent == null
-                ? Files.createTempDirectory("handover-rehearsal")
-                : Files.createTempDirectory(parent, "handover-rehearsal");
-        try (PrivateStore store = new PrivateStore()) {
+        Path temporary = createPrivateDirectory(parent());
+        try (PrivateStore store = new PrivateStore(environment())) {
             Restore restore = Restore.from(archive, group).keys(keys).node(NODE);
             choice.accept(restore);
             RestorePlan plan = restore.plan(store, List.of());
@@ -279,7 +279,7 @@ public final class Rehearsal {
                     .start()) {
                 ReplicatedLog log = node.join(group, NeverLeading.of(machine));
                 answer(log.awaitInSync(timeout), timeout, "the restored group");
-                long served = System.nanoTime();
+                long served = environment().nanoTime();
                 OptionalLong digest =
                         answer(log.read(Consistency.LINEARIZABLE, machine::stateDigest), timeout, "the state machine");
                 return new Restored(
@@ -290,9 +290,34 @@ public final class Rehearsal {
         }
     }
 
-    private static <T> T answer(CompletableFuture<T> future, Duration timeout, String who) throws IOException {
+    private Path parent() {
+        return directory == null ? systemTemporary() : directory;
+    }
+
+    private Environment environment() {
+        return Environment.of(parent());
+    }
+
+    private static Path systemTemporary() {
+        return Path.of(System.getProperty("java.io.tmpdir"));
+    }
+
+    private static Path newName(Path parent) {
+        return parent.resolve("handover-rehearsal-" + Environment.of(parent).randomUuid());
+    }
+
+    /** Creates a directory that other users cannot read, because it gets the decrypted state. */
+    private static Path createPrivateDirectory(Path parent) throws IOException {
+        return parent.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? Files.createDirectory(
+                        newName(parent),
+                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")))
+                : Files.createDirectory(newName(parent));
+    }
+
+    private <T> T answer(CompletableFuture<T> future, Duration timeout, String who) throws IOException {
         try {
-            return future.get(timeout.toMillis() + 1000, TimeUnit.MILLISECONDS);
+            return environment().get(future, timeout.toMillis() + 1000, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw new IOException("the rehearsal has failed: " + IoErrors.reason(e), e);
         } catch (TimeoutException e) {
