@@ -36,9 +36,10 @@ import org.jspecify.annotations.Nullable;
  * @param first see {@link ArchiveName}, as for the next three
  * @param beginMillis log time of the first entry in a log object; otherwise the same as {@code timeMillis}
  * @param createdAtMillis wall clock of that node, in milliseconds since 1970
- * @param nonce random, so that no two objects have the same header
+ * @param nonce random, so that no two objects have the same header, and therefore the same key
  * @param keyId name of the key that the content is encrypted with; empty if it is not encrypted
  * @param snapshot metadata of the snapshot, without its configuration, in a {@link Kind#SNAPSHOT}; otherwise null
+ * @param generation ranks objects with the same content, see {@link Duplicates}. It is written only if it is above 0
  */
 record ArchiveHeader(
         Kind kind,
@@ -53,7 +54,8 @@ record ArchiveHeader(
         long createdAtMillis,
         UUID nonce,
         String keyId,
-        @Nullable SnapshotInfo snapshot) {
+        @Nullable SnapshotInfo snapshot,
+        int generation) {
     static final int FORMAT = 1;
     private static final byte[] MAGIC = "HAarchiv".getBytes(StandardCharsets.US_ASCII);
     private static final int MOST = 64 << 10;
@@ -65,7 +67,7 @@ record ArchiveHeader(
     }
 
     /** Returns the header for the same content, encrypted again with another key. */
-    ArchiveHeader renewed(NodeId newNode, UUID newNonce, String newKeyId) {
+    ArchiveHeader renewed(NodeId newNode, UUID newNonce, String newKeyId, int newGeneration) {
         return new ArchiveHeader(
                 kind,
                 group,
@@ -79,7 +81,8 @@ record ArchiveHeader(
                 createdAtMillis,
                 newNonce,
                 newKeyId,
-                snapshot);
+                snapshot,
+                newGeneration);
     }
 
     /** A header as it is in an object. */
@@ -137,6 +140,9 @@ record ArchiveHeader(
             out.writeInt(snapshot.contentChecksum());
         }
         out.writeLong(beginMillis);
+        if (generation > 0) {
+            out.writeInt(generation);
+        }
     }
 
     /**
@@ -218,6 +224,7 @@ record ArchiveHeader(
                     in.readInt());
         }
         long beginMillis = in.available() == 0 ? timeMillis : in.readLong(); // earlier releases did not write it
+        int generation = in.available() == 0 ? 0 : in.readInt();
         return new ArchiveHeader(
                 kind,
                 group,
@@ -231,7 +238,8 @@ record ArchiveHeader(
                 createdAtMillis,
                 nonce,
                 keyId,
-                snapshot);
+                snapshot,
+                generation);
     }
 
     private static void write(UUID id, DataOutputStream out) throws IOException {

@@ -52,7 +52,10 @@ final class ArchiveHistory {
     private final NavigableMap<Long, Stored> snapshots = new TreeMap<>();
     private final List<Stored> logs = new ArrayList<>();
     private final List<Stored> manifests = new ArrayList<>();
+    /** Snapshots for whose index {@link #snapshots} has another one. */
     private final List<Stored> doubles = new ArrayList<>();
+
+    private final List<Stored> superseded = new ArrayList<>();
     private final List<String> strangers = new ArrayList<>();
     private long epoch;
     private long beginMillis;
@@ -146,13 +149,20 @@ final class ArchiveHistory {
         }
     }
 
-    /** Removes objects from this list. The store is not changed. */
+    /** Removes objects from this list. A duplicate takes the place of a removed snapshot. The store is not changed. */
     void remove(Collection<Stored> objects) {
         Set<Stored> removed = new HashSet<>(objects);
         snapshots.values().removeIf(removed::contains);
         logs.removeIf(removed::contains);
         manifests.removeIf(removed::contains);
         doubles.removeIf(removed::contains);
+        doubles.removeIf(other -> snapshots.putIfAbsent(other.name().first(), other) == null);
+    }
+
+    /** Removes an object to which a duplicate is preferred, and remembers that it has to be deleted. */
+    void supersede(Stored object) {
+        remove(List.of(object));
+        superseded.add(object);
     }
 
     /** Returns all objects, in no particular order. */
@@ -188,9 +198,9 @@ final class ArchiveHistory {
         return snapshots;
     }
 
-    /** Returns the duplicates: snapshots for whose index {@link #snapshots} has another one. */
-    List<Stored> doubles() {
-        return doubles;
+    /** Returns the objects that were {@linkplain #supersede superseded}. */
+    List<Stored> superseded() {
+        return superseded;
     }
 
     /**

@@ -152,12 +152,12 @@ final class Inventory {
         return new Gap(first, last, environment.currentTimeMillis());
     }
 
-    /** Deletes the expired objects. Call it after the manifest without them was stored. */
+    /** Deletes the expired and the superseded objects. Call it after the manifest without them was stored. */
     void removeOld() throws IOException {
         for (Stored object : old) {
             store.delete(object.name().toString());
         }
-        remove(List.copyOf(history.doubles()));
+        remove(history.superseded());
         removeOldManifests();
     }
 

@@ -47,6 +47,8 @@ final class KeyRenewal {
     private final Set<String> skipped = new HashSet<>();
 
     private final Set<String> told = new HashSet<>();
+    /** Whether the last call of {@link #renew} has looked at all objects. */
+    private boolean isComplete;
 
     KeyRenewal(ArchiveStore store, ArchiveKeys keys, Duration retention, GroupId group, NodeId self) {
         this.store = store;
@@ -62,14 +64,14 @@ final class KeyRenewal {
     }
 
     /**
-     * Encrypts again the objects whose retention has passed. The objects that they replace are removed when log objects
-     * are merged.
+     * Encrypts again the objects whose retention has passed.
      *
-     * @param history the new objects are added to it
+     * @param history the new objects are added to it, and supersede the old ones
      * @return milliseconds until there is more to do; {@link #NEVER} if there is nothing to do until other objects are
      *     stored
      */
     long renew(ArchiveHistory history, ObjectWriter objects, long nowMillis) throws IOException {
+        isComplete = false;
         if (keys.newest().isEmpty()) {
             return NEVER;
         }
@@ -107,7 +109,7 @@ final class KeyRenewal {
             }
         }
         history.sort();
-        tell(history);
+        isComplete = true;
         return next;
     }
 
@@ -134,6 +136,7 @@ final class KeyRenewal {
             }
             Stored renewed = objects.again(object.name(), in);
             history.add(renewed);
+            history.supersede(object);
             known.put(renewed.name().toString(), keys.newest());
         } catch (IOException e) {
             if (!isOfObject(e)) {
@@ -159,12 +162,18 @@ final class KeyRenewal {
         return false;
     }
 
-    /** Logs once for each old key how long it is needed, and once that it can be removed. */
-    private void tell(ArchiveHistory history) {
+    /**
+     * Logs once for each old key how long it is needed, and once that it can be removed. Call it after {@link #renew},
+     * when the superseded objects were deleted.
+     */
+    void report(ArchiveHistory history) {
+        if (!isComplete) {
+            return;
+        }
         for (String key : keys.older()) {
             List<Stored> left = new ArrayList<>(history.all());
-            left.removeAll(history.doubles());
-            left.removeIf(one -> !key.equals(known.get(one.name().toString())) || isReplaced(history, one));
+
+            left.removeIf(one -> !key.equals(known.get(one.name().toString())));
             long last = left.stream()
                     .filter(one -> one.name().kind() != ArchiveName.Kind.MANIFEST)
                     .mapToLong(one -> one.name().timeMillis())
@@ -185,15 +194,5 @@ final class KeyRenewal {
                         key);
             }
         }
-    }
-
-    /** Returns whether another object with the same entries is preferred, so that this one will be removed. */
-    private static boolean isReplaced(ArchiveHistory history, Stored object) {
-        ArchiveName name = object.name();
-        return name.kind() == ArchiveName.Kind.LOG
-                && history.logs().stream()
-                        .anyMatch(one -> one.name().compareTo(name) < 0
-                                && one.name().first() <= name.first()
-                                && one.name().last() >= name.last());
     }
 }

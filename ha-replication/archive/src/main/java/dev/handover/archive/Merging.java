@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Merges many small log objects into a few large ones, and removes objects whose entries are in others. An object is
  * removed only after one that contains it has been listed or stored. If two nodes merge at the same time, neither
- * removes what the other keeps, because both prefer the same objects.
+ * removes what the other keeps, because both prefer the longer object. Objects with the same entries are left to {@link
+ * Duplicates}.
  */
 final class Merging {
     private static final long SMALL = 1 << 20;
@@ -139,12 +140,16 @@ final class Merging {
 
     private void removeContained(ArchiveHistory history) throws IOException {
         List<Stored> contained = new ArrayList<>();
+        long from = 0;
         long to = 0;
         for (Stored log : history.logs()) { // objects are listed before those that they contain
-            if (log.name().last() <= to) {
+            ArchiveName name = log.name();
+            if (name.last() > to) {
+                from = name.first();
+                to = name.last();
+            } else if (name.first() > from || name.last() < to) {
                 contained.add(log);
             }
-            to = Math.max(to, log.name().last());
         }
         for (Stored log : contained) {
             store.delete(log.name().toString());

@@ -9,13 +9,14 @@ import dev.handover.internal.Environment;
 import dev.handover.replication.storage.SnapshotInfo;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Stores objects of one history. Any thread. */
 final class ObjectWriter {
     private static final int FEW_TRIES = 64;
-    private static final int MOST_TRIES = 1 << 20;
+    private static final int MOST_TRIES = 1 << 16;
 
     private final Environment environment;
     private final ArchiveStore store;
@@ -103,8 +104,8 @@ final class ObjectWriter {
     }
 
     /**
-     * Stores an object again, encrypted with the newest key. If two objects have the same entries or state, all nodes
-     * keep the same one. The new object gets a name that makes it the preferred one.
+     * Stores an object again, encrypted with the newest key. All nodes {@linkplain Duplicates#isPreferred prefer} the
+     * new object to the old one.
      */
     Stored again(ArchiveName name, ObjectReader object) throws IOException {
         ArchiveHeader.Encoded header = successor(name, object.header());
@@ -116,26 +117,31 @@ final class ObjectWriter {
     }
 
     /**
-     * Returns a header whose name is preferred to the old one. The names differ only in the hash of their random
-     * numbers. The nearest of several candidates leaves room for later successors.
+     * Returns a header that is preferred to the old one. A preferred name is tried first, because earlier releases know
+     * no generations. The id in a name is a hash, so it can only be drawn, and each replacement leaves fewer ids that
+     * are preferred. If none is found, the next generation begins, in which every name is preferred.
      */
-    private ArchiveHeader.Encoded successor(ArchiveName name, ArchiveHeader old) throws IOException {
-        String before = name.id();
-        boolean isLog = old.kind() == Kind.LOG; // the lower name of logs is kept, and the higher one of snapshots
-        ArchiveHeader.Encoded best = null;
-        for (int i = 0; i < FEW_TRIES || best == null && i < MOST_TRIES; i++) {
-            ArchiveHeader.Encoded one =
-                    old.renewed(node, environment.randomUuid(), keys.newest()).encode();
-            String id = one.name().id();
-            boolean isPreferred = isLog ? id.compareTo(before) < 0 : id.compareTo(before) > 0;
-            if (isPreferred && (best == null || id.compareTo(best.name().id()) > 0 == isLog)) {
-                best = one;
+    private ArchiveHeader.Encoded successor(ArchiveName name, ArchiveHeader old) {
+        ArchiveHeader.Encoded found = draw(name, old, old.generation());
+        return found != null ? found : Objects.requireNonNull(draw(name, old, old.generation() + 1));
+    }
+
+    /**
+     * Returns a header of this generation that is preferred to the old one; null if none was drawn. It is the least
+     * preferred of several candidates, which leaves room for later successors.
+     */
+    private ArchiveHeader.@Nullable Encoded draw(ArchiveName name, ArchiveHeader old, int generation) {
+        ArchiveHeader.Encoded least = null;
+        for (int i = 0; i < FEW_TRIES || least == null && i < MOST_TRIES; i++) {
+            ArchiveHeader.Encoded one = old.renewed(node, environment.randomUuid(), keys.newest(), generation)
+                    .encode();
+            ArchiveName drawn = one.name();
+            if (Duplicates.isPreferred(drawn, generation, name, old.generation())
+                    && (least == null || Duplicates.isPreferred(least.name(), generation, drawn, generation))) {
+                least = one;
             }
         }
-        if (best == null) {
-            throw new IOException("no name was found by which an object replaces " + name);
-        }
-        return best;
+        return least;
     }
 
     private Stored store(
@@ -162,7 +168,8 @@ final class ObjectWriter {
                         Math.max(0, environment.currentTimeMillis()),
                         environment.randomUuid(),
                         keys.newest(),
-                        snapshot)
+                        snapshot,
+                        0)
                 .encode();
         ArchiveName name = header.name();
         try (ObjectEncoder object = new ObjectEncoder(header, content, keys, time)) {

@@ -138,9 +138,11 @@ final class Tending {
         if (heals) {
             heal(history, healing, found.fresh(), keptFrom, end);
         }
+        Duplicates.resolve(store, history);
         long renewal = renewals.renew(history, objects, environment.currentTimeMillis());
         Merging merging = new Merging(store, settings.keys(), objects, unmergeable);
         merging.merge(history);
+        Duplicates.resolve(store, history); // merging may have stored an object again
 
         Damage left = found.unhealed(history, keptFrom, firstArchived, age);
         if (history.logs().isEmpty() && history.snapshots().isEmpty() && left.isEmpty()) {
@@ -154,6 +156,7 @@ final class Tending {
         countedNanos = nowNanos;
         inventory.remove(found.superfluous(left));
         inventory.removeOld();
+        renewals.report(history);
         inspection.recorded(young, listed, history.all(), left);
         lost = left.names();
         reportEnd(found.fresh(), left.fresh(), heals, end);
