@@ -34,11 +34,7 @@ final class ActionCall {
             action.run(trouble);
         } catch (Throwable e) { // also an error must not count as success
             failure = e;
-            LOG.warn(
-                    "[{}] the action {} has failed",
-                    run.report().node(),
-                    run.report().title(),
-                    e);
+            LOG.warn("[{}] the action {} has failed", run.report().node(), run.title(), e);
         }
     }
 

@@ -82,7 +82,7 @@ record ActionLedger(List<ActionRun> runs, List<String> others) {
     List<String> blocked() {
         return runs.stream()
                 .filter(run -> run.wasInVain() && isBlocked(run))
-                .map(run -> "the action " + run.report().title() + " had no effect twice, and no longer runs; find"
+                .map(run -> "the action " + run.title() + " had no effect twice, and no longer runs; find"
                         + " the cause, then run: ha-admin drills acknowledge --note \"what was found\"")
                 .distinct()
                 .toList();
@@ -187,7 +187,7 @@ record ActionLedger(List<ActionRun> runs, List<String> others) {
     private static ActionLedger decode(byte[] content) {
         List<ActionRun> runs = new ArrayList<>();
         List<String> others = new ArrayList<>();
-        for (String line : NoteLines.after(FORMAT, content)) {
+        for (String line : RecordText.linesAfter(FORMAT, content)) {
             ActionRun.read(FlatJson.read(line)).ifPresentOrElse(runs::add, () -> others.add(line));
         }
         return new ActionLedger(runs, others);

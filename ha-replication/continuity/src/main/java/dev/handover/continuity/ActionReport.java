@@ -46,18 +46,10 @@ public record ActionReport(
         }
     }
 
-    ActionReport with(Outcome next, String why) {
-        return new ActionReport(action, trouble, subject, incident, node, at, next, Notes.shortened(why));
-    }
-
-    /** Returns the action and what it was run for, such as {@code 'recycle' for circuit breaker open (db)}. */
-    String title() {
-        return "'" + action + "' for " + trouble.title() + (subject.isEmpty() ? "" : " (" + subject + ")");
-    }
-
     /** Returns the run in one line. */
     @Override
     public String toString() {
-        return at + " " + title() + " on node " + node + ": " + outcome.id() + (detail.isEmpty() ? "" : ", " + detail);
+        return at + " " + ActionRun.title(this) + " on node " + node + ": " + outcome.id()
+                + (detail.isEmpty() ? "" : ", " + detail);
     }
 }

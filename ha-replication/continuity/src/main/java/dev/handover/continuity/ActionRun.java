@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 record ActionRun(String id, ActionReport report, long endedMillis, boolean counts) {
     /** Returns the subject of an action for this trouble. Each guard and budget in an incident gets its own run. */
     static String subject(Trouble trouble) {
-        return trouble.kind().isNamed() ? Notes.shortened(trouble.subject()) : "";
+        return Troubles.isNamed(trouble.kind()) ? RecordText.shortened(trouble.subject()) : "";
     }
 
     Outcome outcome() {
@@ -28,11 +28,33 @@ record ActionRun(String id, ActionReport report, long endedMillis, boolean count
     }
 
     ActionRun with(Outcome outcome, String detail) {
-        return new ActionRun(id, report.with(outcome, detail), endedMillis, counts);
+        return new ActionRun(id, reportWith(outcome, detail), endedMillis, counts);
     }
 
     ActionRun ended(Outcome outcome, String detail, long nowMillis) {
-        return new ActionRun(id, report.with(outcome, detail), nowMillis, counts);
+        return new ActionRun(id, reportWith(outcome, detail), nowMillis, counts);
+    }
+
+    private ActionReport reportWith(Outcome outcome, String detail) {
+        return new ActionReport(
+                report.action(),
+                report.trouble(),
+                report.subject(),
+                report.incident(),
+                report.node(),
+                report.at(),
+                outcome,
+                RecordText.shortened(detail));
+    }
+
+    /** Returns the action and what it was run for, such as {@code 'recycle' for circuit breaker open (db)}. */
+    static String title(ActionReport report) {
+        return "'" + report.action() + "' for " + report.trouble().title()
+                + (report.subject().isEmpty() ? "" : " (" + report.subject() + ")");
+    }
+
+    String title() {
+        return title(report);
     }
 
     boolean wasInVain() {

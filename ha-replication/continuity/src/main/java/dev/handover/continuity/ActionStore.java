@@ -52,7 +52,7 @@ final class ActionStore {
                 DrillLog.event("action ended", null, self, environment.currentTimeMillis());
         fields.putAll(ended.fields());
         fields.put("kind", "action");
-        fields.put(EvidenceScope.CLUSTER, scope.cluster());
+        fields.put(ScopeFields.CLUSTER, scope.cluster());
         fields.remove("counts");
         store.append(ended.id(), fields);
         change(ledger -> ledger.end(ended));

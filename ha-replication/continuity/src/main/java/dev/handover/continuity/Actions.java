@@ -63,7 +63,7 @@ final class Actions implements AutoCloseable {
 
     private record Due(Registered registered, Trouble trouble, ActionRun run) {
         String key() {
-            return run.report().incident() + " " + run.report().title();
+            return run.report().incident() + " " + run.title();
         }
     }
 
@@ -114,8 +114,8 @@ final class Actions implements AutoCloseable {
     synchronized Registration addWithoutThread(Trouble.Kind kind, String name, boolean tells, TroubleAction action) {
         Objects.requireNonNull(action, "action");
         if (name.isBlank() || name.length() > MAX_NAME) {
-            throw new IllegalArgumentException(
-                    "an action cannot be named '" + Notes.shortened(name) + "'; use 1 to " + MAX_NAME + " characters");
+            throw new IllegalArgumentException("an action cannot be named '" + RecordText.shortened(name)
+                    + "'; use 1 to " + MAX_NAME + " characters");
         } else if (registered.stream().anyMatch(other -> other.kind == kind && other.name.equals(name))) {
             throw new IllegalArgumentException(
                     "there is an action '" + name + "' for " + kind.title() + "; give each one its own name");
@@ -274,7 +274,7 @@ final class Actions implements AutoCloseable {
         ActionLedger stored = store.change(now -> now.begin(run, due.trouble, incidents));
         doubtful = null;
         if (stored.running().filter(each -> each.id().equals(run.id())).isPresent()) {
-            LOG.info("[{}] runs the action {}", self, run.report().title());
+            LOG.info("[{}] runs the action {}", self, run.title());
             ActionCall call = new ActionCall(environment, run, due.registered.action, due.trouble);
             lastCalls.put(due.registered, call);
             try {

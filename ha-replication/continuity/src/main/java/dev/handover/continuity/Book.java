@@ -4,6 +4,7 @@ import dev.handover.GroupId;
 import dev.handover.continuity.Failover.Identity;
 import dev.handover.evidence.Checkpoint;
 import dev.handover.evidence.EvidenceSigner;
+import dev.handover.evidence.FlatJson;
 import dev.handover.evidence.HashedRecord;
 import dev.handover.evidence.RecordChain;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class Book {
+    /** Name of the record. */
+    static final String RECORD = "failovers";
+
     private static final String FORMAT = "format=1";
     private static final String SINCE = "since ";
     private static final String GONE = "gone ";
@@ -118,7 +122,7 @@ final class Book {
         Map<GroupId, Identity> ended = new LinkedHashMap<>(gone);
         for (Link link : dropped) {
             Failover failover = link.failover();
-            if (failover != null && failover.failure().changesLeader()) {
+            if (failover != null && FailureKinds.changesLeader(failover.failure())) {
                 ended.remove(failover.group());
                 ended.put(failover.group(), failover.identity()); // the newest is last
             }
@@ -166,7 +170,7 @@ final class Book {
         if (chain.isEmpty()) {
             return begin;
         }
-        Instant first = Instant.parse(Failover.required(chain.get(0).fields(), "at", String.class));
+        Instant first = Instant.parse(FlatJson.required(chain.get(0).fields(), "at", String.class));
         return chain.get(0).number() == 1 && begin.isBefore(first) ? begin : first;
     }
 

@@ -52,7 +52,7 @@ final class BudgetFile {
                 }
             }
         } catch (IOException | IllegalArgumentException e) {
-            String why = Notes.shortened(IoErrors.reason(e));
+            String why = RecordText.shortened(IoErrors.reason(e));
             LOG.warn("[{}] {} cannot be read, so the error budget '{}' begins again: {}", self, file, name, why);
         }
         return new BurnRates(allowed, minute);

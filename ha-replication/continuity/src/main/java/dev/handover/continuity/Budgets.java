@@ -99,7 +99,7 @@ final class Budgets implements AutoCloseable {
         if (Objects.requireNonNull(name, "the name of an error budget").isBlank()
                 || name.length() > MAX_NAME
                 || name.equals(MINUTES)) {
-            throw new IllegalArgumentException("an error budget cannot be named '" + Notes.shortened(name)
+            throw new IllegalArgumentException("an error budget cannot be named '" + RecordText.shortened(name)
                     + "'; use 1 to " + MAX_NAME + " characters, other than '" + MINUTES + "'");
         }
         return add(name, percent, guard);

@@ -32,7 +32,7 @@ final class Burns {
             }
         }
         return troubles.entrySet().stream()
-                .map(each -> Incident.of(each.getKey(), each.getValue(), List.of()))
+                .map(each -> IncidentMerge.incident(each.getKey(), each.getValue(), List.of()))
                 .toList();
     }
 

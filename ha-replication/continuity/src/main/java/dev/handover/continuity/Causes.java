@@ -5,6 +5,7 @@ import dev.handover.continuity.Clue.Cause;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class Causes {
     /** Nodes notice the end of a process within this time. It includes differences between their clocks. */
     private static final Duration SOON = Duration.ofSeconds(5);
+
+    /** Tolerated difference between the clocks of two nodes. */
+    private static final Duration CLOCKS = Duration.ofSeconds(1);
 
     private final List<Trouble> troubles;
     private final List<Clue> clues;
@@ -138,5 +142,26 @@ final class Causes {
     private static boolean endsBefore(Trouble first, Trouble second) {
         Instant to = first.to();
         return to != null && to.isBefore(second.from());
+    }
+
+    /**
+     * Sorts clues by likelihood. Causes that precede the troubles come first, then those on nodes that the troubles are
+     * about, and then the kind of cause decides.
+     */
+    static List<Clue> likeliestFirst(List<Clue> clues, List<Trouble> troubles) {
+        Set<@Nullable NodeId> suspects = new HashSet<>();
+        troubles.forEach(trouble -> suspects.add(trouble.about()));
+        Instant begun = troubles.stream()
+                .map(Trouble::from)
+                .min(Comparator.naturalOrder())
+                .orElse(Instant.MAX);
+        return clues.stream()
+                .sorted(Comparator.comparing(
+                                (Clue clue) -> clue.at().minus(CLOCKS).isAfter(begun))
+                        .thenComparing(clue -> !suspects.contains(clue.about()))
+                        .thenComparing(Clue::cause)
+                        .thenComparing(Clue::at)
+                        .thenComparing(clue -> clue.node().value()))
+                .toList();
     }
 }

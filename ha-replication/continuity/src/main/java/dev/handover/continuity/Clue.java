@@ -1,13 +1,7 @@
 package dev.handover.continuity;
 
 import dev.handover.NodeId;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Something that a node noticed shortly before or during an incident, and that may have caused it. Later releases may
@@ -55,37 +49,5 @@ public record Clue(Cause cause, NodeId node, Instant at, NodeId about, String ev
         public String title() {
             return title;
         }
-    }
-
-    /** Tolerated difference between the clocks of two nodes. */
-    private static final Duration CLOCKS = Duration.ofSeconds(1);
-
-    /**
-     * Sorts clues by likelihood. Causes that precede the troubles come first, then those on nodes that the troubles are
-     * about, and then the kind of cause decides.
-     */
-    static List<Clue> likeliestFirst(List<Clue> clues, List<Trouble> troubles) {
-        Set<@Nullable NodeId> suspects = new HashSet<>();
-        troubles.forEach(trouble -> suspects.add(trouble.about()));
-        Instant begun = troubles.stream()
-                .map(Trouble::from)
-                .min(Comparator.naturalOrder())
-                .orElse(Instant.MAX);
-        return clues.stream()
-                .sorted(Comparator.comparing(
-                                (Clue clue) -> clue.at().minus(CLOCKS).isAfter(begun))
-                        .thenComparing(clue -> !suspects.contains(clue.about()))
-                        .thenComparing(Clue::cause)
-                        .thenComparing(Clue::at)
-                        .thenComparing(clue -> clue.node().value()))
-                .toList();
-    }
-
-    /** Returns whether both clues describe the same observation, which a node may have made for several groups. */
-    boolean saysTheSameAs(Clue other) {
-        return cause == other.cause
-                && node.equals(other.node)
-                && about.equals(other.about)
-                && evidence.equals(other.evidence);
     }
 }

@@ -37,9 +37,9 @@ final class Clues {
 
     /** Adds an observation of this node. */
     synchronized void add(Cause cause, Instant at, NodeId about, String evidence) {
-        Clue clue = new Clue(cause, self, at, about, Notes.shortened(evidence));
+        Clue clue = new Clue(cause, self, at, about, RecordText.shortened(evidence));
         for (Clue known : noticed) {
-            if (known.saysTheSameAs(clue)
+            if (isSameObservation(known, clue)
                     && Duration.between(known.at(), at).abs().compareTo(TOGETHER) < 0) {
                 return;
             }
@@ -48,6 +48,13 @@ final class Clues {
         if (noticed.size() > MAX_KEPT) {
             noticed.removeFirst();
         }
+    }
+
+    /** Returns whether both clues describe the same observation, which this node may have made for several groups. */
+    private static boolean isSameObservation(Clue one, Clue other) {
+        return one.cause() == other.cause()
+                && one.about().equals(other.about())
+                && one.evidence().equals(other.evidence());
     }
 
     /** Adds a pause of this process that has just ended. */

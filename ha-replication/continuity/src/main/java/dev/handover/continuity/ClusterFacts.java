@@ -52,7 +52,7 @@ record ClusterFacts(
         SortedMap<NodeId, Profile> profiles = new TreeMap<>();
         stored.profiles()
                 .forEach((node, profile) ->
-                        profiles.put(node, profile.at(running.containsKey(node), profile.written())));
+                        profiles.put(node, at(profile, running.containsKey(node), profile.written())));
         return new ClusterFacts(
                 now,
                 running,
@@ -71,7 +71,7 @@ record ClusterFacts(
             Map<GroupId, Configuration> configurations,
             SortedMap<String, String> servers,
             ClockCheck clocks) {
-        static final Stored NONE = new Stored(Map.of(), Map.of(), new TreeMap<>(), ClockCheck.GOOD);
+        static final Stored NONE = new Stored(Map.of(), Map.of(), new TreeMap<>(), ClockComparison.GOOD);
     }
 
     /** Returns the profile of a running node; empty if it does not run, or its release writes none. */
@@ -98,5 +98,28 @@ record ClusterFacts(
     /** Returns the command line of {@code ha-admin} for this cluster. */
     String admin(String command) {
         return "ha-admin " + command + " " + adminOptions;
+    }
+
+    /** Returns a copy of a profile with other values for what changes without a change of the node. */
+    static Profile at(Profile profile, boolean isRunning, Instant time) {
+        return new Profile(
+                profile.node(),
+                isRunning,
+                profile.started(),
+                time,
+                profile.release(),
+                profile.version(),
+                profile.host(),
+                profile.machine(),
+                profile.zone(),
+                profile.address(),
+                profile.dataDirectory(),
+                profile.groups(),
+                profile.groupCount(),
+                profile.archive(),
+                profile.archiveEncrypted(),
+                profile.adminOptions(),
+                profile.risks(),
+                profile.parts());
     }
 }

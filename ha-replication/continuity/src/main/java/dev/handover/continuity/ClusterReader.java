@@ -85,7 +85,7 @@ final class ClusterReader {
         CompletableFuture<Map<GroupId, Configuration>> configurations = each(groups, group -> store.read(group)
                 .thenApply(found -> found.map(VersionedConfiguration::configuration)));
         CompletableFuture<SortedMap<String, String>> servers = store.servers();
-        CompletableFuture<ClockCheck> clocks = ClockCheck.read(records, running);
+        CompletableFuture<ClockCheck> clocks = ClockComparison.read(records, running);
         return CompletableFuture.allOf(profiles, configurations, servers, clocks)
                 .thenApply(all -> new ClusterFacts.Stored(
                         environment.join(profiles),

@@ -90,7 +90,7 @@ public final class Continuity {
 
         /** Returns whether the clocks of the connected nodes agree. */
         default ClockCheck clocks() {
-            return ClockCheck.GOOD;
+            return ClockComparison.GOOD;
         }
     }
 
@@ -193,7 +193,7 @@ public final class Continuity {
                         SharedRecord.read(records, Holds.RECORD, Holds.STORED),
                         (stop, holds) -> stop.or(() -> holds.reason(null, environment.currentTimeMillis())));
         CompletableFuture<Book> book =
-                SharedRecord.read(records, FailoverRecorder.RECORD, Book.format(environment.currentTimeMillis()));
+                SharedRecord.read(records, Book.RECORD, Book.format(environment.currentTimeMillis()));
         CompletableFuture<Notes> notes = SharedRecord.read(records, Notes.RECORD, Notes.STORED);
         CompletableFuture<ActionLedger> ledger = SharedRecord.read(records, ActionLedger.RECORD, ActionLedger.STORED);
         return CompletableFuture.allOf(stopped, book, notes, ledger)

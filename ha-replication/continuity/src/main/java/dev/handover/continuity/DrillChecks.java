@@ -31,7 +31,7 @@ record DrillChecks(
 
     DrillPlan plan(DrillKind kind, GroupId group, DrillState state) {
         List<String> refusals = new ArrayList<>(status(state).obstacles());
-        String effect = kind.effect();
+        String effect = DrillScenario.of(kind).effect();
         Situation now = host.situation(group).orElse(null);
         if (now == null) {
             refusals.add("node " + host.node() + " has not joined group " + group);
@@ -97,9 +97,9 @@ record DrillChecks(
         if (!now.missing().isEmpty()) {
             found.add("replicas of group " + group + " are missing: " + now.missing() + "; bring them back first");
         }
-        if (now.inSync().size() < kind.copies()) {
+        if (now.inSync().size() < DrillScenario.of(kind).copies()) {
             found.add("group " + group + " has " + now.inSync().size() + " in-sync replicas, and a drill of kind "
-                    + kind.id() + " needs " + kind.copies());
+                    + kind.id() + " needs " + DrillScenario.of(kind).copies());
         }
         now.changes().forEach(change -> found.add("group " + group + " is not at rest: " + change));
         if (kind != DrillKind.HAND_OVER) {

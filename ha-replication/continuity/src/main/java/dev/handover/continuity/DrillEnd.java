@@ -19,7 +19,7 @@ record DrillEnd(Environment environment, DrillHost host, DrillStore store, Evide
 
     /** Returns the recovery target for the failure that the drill tests; null if there is none. */
     static @Nullable Duration target(EvidenceScope scope, DrillKind kind) {
-        return scope.targets().recovery().get(kind.tested());
+        return scope.targets().recovery().get(DrillScenario.of(kind).tested());
     }
 
     /** Returns the fields of the record with which a drill ends. */
@@ -32,7 +32,7 @@ record DrillEnd(Environment environment, DrillHost host, DrillStore store, Evide
         end.put(
                 "inSyncAfter",
                 host.situation(report.group()).map(DrillLog::names).orElse(null));
-        scope.describe(end, report.group());
+        ScopeFields.add(scope, end, report.group());
         return end;
     }
 
@@ -96,7 +96,7 @@ record DrillEnd(Environment environment, DrillHost host, DrillStore store, Evide
         DrillLog.Begun begun = DrillLog.find(book, running.id());
         Failover failover = begun == null ? null : DrillLog.failover(book, begun.number());
         if (begun != null && failover != null && DrillLog.result(book.chain(), begun.number()) == null) {
-            DrillReport report = DrillReport.of(begun, failover, target(scope, running.kind()), null);
+            DrillReport report = DrillLog.judged(begun, failover, target(scope, running.kind()), null);
             store(running.id(), report, fields(report));
         }
     }

@@ -2,10 +2,14 @@ package dev.handover.continuity;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.continuity.DrillReport.Outcome;
+import dev.handover.continuity.Failover.Measured;
+import dev.handover.evidence.FlatJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -35,12 +39,12 @@ final class DrillLog {
             return group.equals(failover.group())
                     && node.equals(failover.from())
                     && failover.epoch() > epoch
-                    && failover.failure().changesLeader()
+                    && FailureKinds.changesLeader(failover.failure())
                     && (kind == DrillKind.HAND_OVER) == (failover.failure() == Failure.HAND_OVER);
         }
 
         /** Returns a report of this drill without a failover. */
-        DrillReport ended(DrillReport.Outcome outcome, @Nullable Duration longestGap, String detail) {
+        DrillReport ended(Outcome outcome, @Nullable Duration longestGap, String detail) {
             return new DrillReport(kind, group, number, at, outcome, null, null, longestGap, detail);
         }
     }
@@ -63,7 +67,7 @@ final class DrillLog {
         fields.put(NUMBER, report.number());
         fields.put("result", report.outcome().id());
         fields.put("detail", report.detail());
-        fields.put("untested", Evidence.untested(report.kind().tested()));
+        fields.put("untested", Evidence.untested(DrillScenario.of(report.kind()).tested()));
         return fields;
     }
 
@@ -124,12 +128,12 @@ final class DrillLog {
         try {
             return new Begun(
                     link.number(),
-                    DrillKind.of(Failover.required(fields, "scenario", String.class)),
-                    GroupId.of(Failover.required(fields, "group", String.class)),
-                    NodeId.of(Failover.required(fields, "observer", String.class)),
-                    Failover.required(fields, "epoch", Long.class),
-                    Failover.required(fields, ASKED_BY, String.class),
-                    Instant.parse(Failover.required(fields, "at", String.class)));
+                    DrillKind.of(FlatJson.required(fields, "scenario", String.class)),
+                    GroupId.of(FlatJson.required(fields, "group", String.class)),
+                    NodeId.of(FlatJson.required(fields, "observer", String.class)),
+                    FlatJson.required(fields, "epoch", Long.class),
+                    FlatJson.required(fields, ASKED_BY, String.class),
+                    Instant.parse(FlatJson.required(fields, "at", String.class)));
         } catch (RuntimeException e) {
             return null;
         }
@@ -170,18 +174,29 @@ final class DrillLog {
 
     private static DrillReport report(Begun begun, @Nullable Map<String, @Nullable Object> end) {
         if (end == null) {
-            return begun.ended(DrillReport.Outcome.UNFINISHED, null, "it has no end");
+            return begun.ended(Outcome.UNFINISHED, null, "it has no end");
         }
         return new DrillReport(
                 begun.kind(),
                 begun.group(),
                 begun.number(),
                 begun.at(),
-                DrillReport.Outcome.of(String.valueOf(end.get("result"))),
+                outcome(String.valueOf(end.get("result"))),
                 time(end.get("recoveryMicros")),
                 end.get("lostEntries") instanceof Long lost ? lost : null,
                 time(end.get("longestGapMicros")),
                 String.valueOf(end.get("detail")));
+    }
+
+    /**
+     * Returns the outcome with this short name. An outcome that only a later release knows is {@link
+     * Outcome#UNFINISHED}, because this release cannot say that it is a success.
+     */
+    private static Outcome outcome(String id) {
+        return Arrays.stream(Outcome.values())
+                .filter(outcome -> outcome.id().equals(id))
+                .findFirst()
+                .orElse(Outcome.UNFINISHED);
     }
 
     private static @Nullable Duration time(@Nullable Object micros) {
@@ -211,8 +226,7 @@ final class DrillLog {
             return true; // the rehearsal of a restore is recorded only after its end
         }
         String result = link.fields().get(NUMBER) instanceof Long number ? result(chain, number) : null;
-        return DrillReport.Outcome.PASSED.id().equals(result)
-                || DrillReport.Outcome.MISSED.id().equals(result); // the figures show by how much
+        return Outcome.PASSED.id().equals(result) || Outcome.MISSED.id().equals(result); // the figures show by how much
     }
 
     /** Returns the number of the last drill of each group, if it is still recorded. */
@@ -220,5 +234,33 @@ final class DrillLog {
         Map<GroupId, Long> last = new HashMap<>();
         reports(book).forEach(report -> last.putIfAbsent(report.group(), report.number()));
         return last;
+    }
+
+    /**
+     * Returns the result of a drill, judged by the failover that it has caused.
+     *
+     * @param failover null if no node has recorded it
+     * @param target longest interruption that is promised; null for none
+     */
+    static DrillReport judged(
+            Begun begun, @Nullable Failover failover, @Nullable Duration target, @Nullable Duration longestGap) {
+        Measured measured = failover == null ? null : failover.measured();
+        if (measured == null) {
+            String what = "no node has " + (failover == null ? "recorded" : "measured") + " the failover";
+            return begun.ended(Outcome.MISSED, longestGap, what);
+        }
+        Duration recovery = Duration.of(measured.recoveryMicros(), ChronoUnit.MICROS);
+        String instead =
+                target != null && recovery.compareTo(target) > 0 ? " instead of " + target.toMillis() + " ms" : "";
+        return new DrillReport(
+                begun.kind(),
+                begun.group(),
+                begun.number(),
+                begun.at(),
+                measured.lostEntries() > 0 || !instead.isEmpty() ? Outcome.MISSED : Outcome.PASSED,
+                recovery,
+                measured.lostEntries(),
+                longestGap,
+                Math.max(1, recovery.toMillis()) + " ms" + instead + ", " + measured.lostEntries() + " lost");
     }
 }

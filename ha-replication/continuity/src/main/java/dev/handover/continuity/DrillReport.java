@@ -1,11 +1,8 @@
 package dev.handover.continuity;
 
 import dev.handover.GroupId;
-import dev.handover.continuity.Failover.Measured;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -30,36 +27,6 @@ public record DrillReport(
         @Nullable Long lostEntries,
         @Nullable Duration longestGap,
         String detail) {
-    /**
-     * Returns the result of a drill, judged by the failover that it has caused.
-     *
-     * @param failover null if no node has recorded it
-     * @param target longest interruption that is promised; null for none
-     */
-    static DrillReport of(
-            DrillLog.Begun begun,
-            @Nullable Failover failover,
-            @Nullable Duration target,
-            @Nullable Duration longestGap) {
-        Measured measured = failover == null ? null : failover.measured();
-        if (measured == null) {
-            String what = "no node has " + (failover == null ? "recorded" : "measured") + " the failover";
-            return begun.ended(Outcome.MISSED, longestGap, what);
-        }
-        Duration recovery = Duration.of(measured.recoveryMicros(), ChronoUnit.MICROS);
-        String instead =
-                target != null && recovery.compareTo(target) > 0 ? " instead of " + target.toMillis() + " ms" : "";
-        return new DrillReport(
-                begun.kind(),
-                begun.group(),
-                begun.number(),
-                begun.at(),
-                measured.lostEntries() > 0 || !instead.isEmpty() ? Outcome.MISSED : Outcome.PASSED,
-                recovery,
-                measured.lostEntries(),
-                longestGap,
-                Math.max(1, recovery.toMillis()) + " ms" + instead + ", " + measured.lostEntries() + " lost");
-    }
 
     /** How a drill ended. Later releases may add constants. */
     public enum Outcome {
@@ -75,17 +42,6 @@ public record DrillReport(
         INTERRUPTED,
         /** The end is not recorded yet: the drill is still running, or its node has ended. */
         UNFINISHED;
-
-        /**
-         * Returns the outcome with this short name. An outcome that only a later release knows is {@link #UNFINISHED},
-         * because this release cannot say that it is a success.
-         */
-        static Outcome of(String id) {
-            return Arrays.stream(values())
-                    .filter(outcome -> outcome.id().equals(id))
-                    .findFirst()
-                    .orElse(UNFINISHED);
-        }
 
         /** Returns the short name, as in records. */
         public String id() {

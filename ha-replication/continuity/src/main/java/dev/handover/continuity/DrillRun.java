@@ -120,7 +120,7 @@ final class DrillRun {
         Situation before = host.situation(group).orElseThrow();
         Map<String, @Nullable Object> intent =
                 DrillLog.begun(kind, group, host.node(), before, askedBy, environment.currentTimeMillis());
-        scope.describe(intent, group);
+        ScopeFields.add(scope, intent, group);
         try {
             Link begun = store.append(id, intent);
             end.tell(group, begun, kind.id() + ", asked for by " + askedBy + ", which begins,");
@@ -165,7 +165,7 @@ final class DrillRun {
             environment.sleep(LOOK_NANOS);
             failover = DrillLog.failover(store.book(), begun.number());
         }
-        return DrillReport.of(begun, failover, target, kind == DrillKind.ISOLATE ? null : gap);
+        return DrillLog.judged(begun, failover, target, kind == DrillKind.ISOLATE ? null : gap);
     }
 
     /** Thrown if the drill was aborted. Its effect was undone where that is possible. */

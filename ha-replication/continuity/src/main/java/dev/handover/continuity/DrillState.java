@@ -131,10 +131,10 @@ record DrillState(@Nullable Stop stop, @Nullable Running running, @Nullable Miss
     }
 
     private static String text(Map<String, @Nullable Object> fields, String name) {
-        return Failover.required(fields, name, String.class);
+        return FlatJson.required(fields, name, String.class);
     }
 
     private static long number(Map<String, @Nullable Object> fields, String name) {
-        return Failover.required(fields, name, Long.class);
+        return FlatJson.required(fields, name, Long.class);
     }
 }

@@ -127,7 +127,7 @@ final class DrillStore {
 
     /** Returns the records of failovers and drills. */
     Book book() throws IOException, InterruptedException {
-        return book(answer(records.read(FailoverRecorder.RECORD), environment.nanoTime() + PATIENCE_NANOS));
+        return book(answer(records.read(Book.RECORD), environment.nanoTime() + PATIENCE_NANOS));
     }
 
     private Book book(Optional<VersionedRecord> found) throws IOException {
@@ -137,7 +137,7 @@ final class DrillStore {
                     : Book.decode(found.get().content());
         } catch (IllegalArgumentException e) {
             throw new IOException(
-                    "the record '" + FailoverRecorder.RECORD + "' of the configuration store cannot be" + " read: "
+                    "the record '" + Book.RECORD + "' of the configuration store cannot be" + " read: "
                             + e.getMessage(),
                     e);
         }
@@ -154,7 +154,7 @@ final class DrillStore {
         fields.put(ID, id);
         long deadline = environment.nanoTime() + PATIENCE_NANOS;
         while (true) {
-            Optional<VersionedRecord> found = answer(records.read(FailoverRecorder.RECORD), deadline);
+            Optional<VersionedRecord> found = answer(records.read(Book.RECORD), deadline);
             Book now = book(found);
             for (Link link : now.chain()) {
                 if (link.failover() == null && id.equals(link.fields().get(ID))) {
@@ -163,8 +163,7 @@ final class DrillStore {
             }
             Book next = now.with(fields, key);
             int version = found.map(VersionedRecord::version).orElse(RecordStore.NOT_EXISTING);
-            RecordOutcome outcome =
-                    answer(records.compareAndSet(FailoverRecorder.RECORD, version, next.encode()), deadline);
+            RecordOutcome outcome = answer(records.compareAndSet(Book.RECORD, version, next.encode()), deadline);
             if (outcome instanceof RecordOutcome.Applied) {
                 return next.chain().get(next.chain().size() - 1);
             }

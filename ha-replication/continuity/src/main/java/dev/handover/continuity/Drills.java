@@ -257,7 +257,7 @@ public final class Drills implements AutoCloseable {
     private void record(Map<String, @Nullable Object> fields, String by, String note, String id) throws Exception {
         fields.put(DrillLog.ASKED_BY, by);
         fields.put("detail", note);
-        fields.put(EvidenceScope.CLUSTER, scope.cluster());
+        fields.put(ScopeFields.CLUSTER, scope.cluster());
         Link link = store.append(id, fields);
         LOG.info(
                 "recorded '{}' by {}: {}; checkpoint {}",

@@ -67,7 +67,7 @@ final class Evidence {
         fields.put("inSyncBefore", value(epochs.lowerEntry(failover.epoch())));
         fields.put("inSyncAfter", epochs.get(failover.epoch()));
         fields.put("untested", untested(failover.failure()));
-        scope.describe(fields, failover.group());
+        ScopeFields.add(scope, fields, failover.group());
         DrillLog.Begun drill = DrillLog.cause(book, failover);
         if (drill != null) {
             fields.put("drill", true);
@@ -95,7 +95,7 @@ final class Evidence {
     /** Returns the failures that were not tested, because surviving one failure says nothing about the others. */
     static String untested(Failure tested) {
         return Arrays.stream(Failure.values())
-                .filter(failure -> failure != tested && failure.isExpected())
+                .filter(failure -> failure != tested && FailureKinds.isExpected(failure))
                 .map(Failure::id)
                 .collect(Collectors.joining(" "));
     }

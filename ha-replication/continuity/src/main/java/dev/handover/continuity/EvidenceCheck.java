@@ -109,7 +109,7 @@ public record EvidenceCheck(
         if (checkpoint.origin().isEmpty() || links.isEmpty()) {
             return true;
         }
-        Object cluster = links.get(links.size() - 1).fields().get(EvidenceScope.CLUSTER);
+        Object cluster = links.get(links.size() - 1).fields().get(ScopeFields.CLUSTER);
         return !(cluster instanceof String name)
                 || SignedCheckpoint.origin(name).equals(checkpoint.origin());
     }

@@ -144,34 +144,26 @@ record Failover(
         if (failure == null) {
             return null;
         }
-        String to = optional(fields, "to", String.class);
-        Long recovery = optional(fields, "recoveryMicros", Long.class);
+        String to = FlatJson.optional(fields, "to", String.class);
+        Long recovery = FlatJson.optional(fields, "recoveryMicros", Long.class);
         return new Failover(
                 failure,
-                required(fields, "drill", Boolean.class),
-                GroupId.of(required(fields, "group", String.class)),
-                NodeId.of(required(fields, "from", String.class)),
+                FlatJson.required(fields, "drill", Boolean.class),
+                GroupId.of(FlatJson.required(fields, "group", String.class)),
+                NodeId.of(FlatJson.required(fields, "from", String.class)),
                 to == null ? null : NodeId.of(to),
-                required(fields, "epoch", Long.class),
-                Instant.parse(required(fields, "at", String.class)),
+                FlatJson.required(fields, "epoch", Long.class),
+                Instant.parse(FlatJson.required(fields, "at", String.class)),
                 recovery == null
                         ? null
                         : new Measured(
-                                optional(fields, "suspectedMicros", Long.class),
-                                optional(fields, "wonMicros", Long.class),
+                                FlatJson.optional(fields, "suspectedMicros", Long.class),
+                                FlatJson.optional(fields, "wonMicros", Long.class),
                                 recovery,
-                                required(fields, "knownIndex", Long.class),
-                                required(fields, "lostEntries", Long.class),
-                                optional(fields, "readMicros", Long.class)),
-                required(fields, "detail", String.class),
-                NodeId.of(required(fields, "observer", String.class)));
-    }
-
-    static <T> T required(Map<String, @Nullable Object> fields, String name, Class<T> type) {
-        return FlatJson.required(fields, name, type);
-    }
-
-    private static <T> @Nullable T optional(Map<String, @Nullable Object> fields, String name, Class<T> type) {
-        return FlatJson.optional(fields, name, type);
+                                FlatJson.required(fields, "knownIndex", Long.class),
+                                FlatJson.required(fields, "lostEntries", Long.class),
+                                FlatJson.optional(fields, "readMicros", Long.class)),
+                FlatJson.required(fields, "detail", String.class),
+                NodeId.of(FlatJson.required(fields, "observer", String.class)));
     }
 }

@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 
 /**
  * Records each failover and each leadership transfer once for the whole cluster. They are stored in the record
- * {@link #RECORD} of the configuration store, which is changed only by compare-and-set. Internal, for {@code HaNode};
+ * {@code failovers} of the configuration store, which is changed only by compare-and-set. Internal, for {@code HaNode};
  * applications use {@link Continuity}.
  *
  * <p>The information comes from the group's log, which all replicas have, so any of them can record it. The new leader
@@ -40,8 +40,6 @@ import org.slf4j.Logger;
  * own. Any thread may call it, and no call waits for the store.
  */
 public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Source, AutoCloseable {
-    /** Name of the record. */
-    static final String RECORD = "failovers";
 
     private static final Logger LOG = Loggers.of(FailoverRecorder.class);
 
@@ -87,7 +85,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         rebuilds = new Rebuilds(self, peers);
         outages = new StoreOutages(self);
         book = new SharedRecord<>(
-                environment, self, RECORD, Book.format(environment.currentTimeMillis()), () -> look.in(0));
+                environment, self, Book.RECORD, Book.format(environment.currentTimeMillis()), () -> look.in(0));
         incidents = new Incidents(environment, self, targets, peers);
         budgets = new Budgets(environment, self, directory, incidents::budget);
         clocks = new NodeClocks(environment, self, peers);
@@ -329,7 +327,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
     private final class Due implements SharedRecord.Change<Book> {
         private final List<Failover> due = new ArrayList<>();
         /** Nanoseconds until the next thing has to be recorded. */
-        private long againNanos = GroupHistory.NEVER;
+        private long againNanos = Soon.NEVER;
 
         @Override
         public @Nullable Book next(Book now, boolean exists) {
@@ -378,7 +376,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
                     ? "not measured"
                     : failover.measured().recoveryMicros() / 1000 + " ms, "
                             + failover.measured().lostEntries() + " lost";
-            if (!failover.failure().changesLeader()) {
+            if (!FailureKinds.changesLeader(failover.failure())) {
                 LOG.info(
                         "[{} {}] recorded {}: {}, {}; checkpoint {}",
                         failover.group(),

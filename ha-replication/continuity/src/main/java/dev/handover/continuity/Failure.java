@@ -40,19 +40,6 @@ public enum Failure {
         return id;
     }
 
-    /**
-     * Returns whether another node leads afterwards. In that case, the change is in the group's log, where every node
-     * sees it.
-     */
-    boolean changesLeader() {
-        return this != REBUILT && this != STORE_AWAY && this != RESTORED;
-    }
-
-    /** Returns whether tables list it before it has happened. */
-    boolean isExpected() {
-        return this != UNOBSERVED && this != SITE_LOST;
-    }
-
     /** Returns the failure in words, for tables. */
     public String title() {
         return title;

@@ -53,7 +53,7 @@ final class Figures {
         for (Link link : book.chain()) {
             Failover failover = link.failover();
             if (failover != null
-                    && failover.failure().changesLeader()
+                    && FailureKinds.changesLeader(failover.failure())
                     && failover.failure() != Failure.HAND_OVER
                     && !failover.drill()) {
                 failures.add(failover);

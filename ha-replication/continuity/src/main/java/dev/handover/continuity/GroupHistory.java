@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  * show why the leader changed. Any thread.
  */
 final class GroupHistory {
-    /** Returned if there is nothing to record. */
-    static final long NEVER = Long.MAX_VALUE;
 
     /**
      * Delay before the new leader records a failover. It leaves the processor to the failover, and allows several
@@ -90,12 +88,12 @@ final class GroupHistory {
     /**
      * Collects what has to be recorded now, and discards what is already recorded.
      *
-     * @return nanoseconds until the next call is necessary; {@link #NEVER} if nothing waits
+     * @return nanoseconds until the next call is necessary; {@link Soon#NEVER} if nothing waits
      */
     synchronized long collect(Book book, Peers peers, CallerReads reads, long nowNanos, List<Failover> due) {
         List<Failover> found = new ArrayList<>();
         int ready = 0;
-        long wait = NEVER;
+        long wait = Soon.NEVER;
         boolean settled = true; // no earlier leadership has to be examined again
         Led previous = before;
         List<Led> all = List.copyOf(waiting);

@@ -88,7 +88,7 @@ record Holds(List<Hold> holds) {
         List<Hold> next = new ArrayList<>(holds);
         next.removeIf(hold -> hold.node.equals(node) || !hold.isValid(nowMillis));
         if (burning != null && next.size() < MAX_HOLDS) {
-            next.add(new Hold(node, Notes.shortened(burning), nowMillis));
+            next.add(new Hold(node, RecordText.shortened(burning), nowMillis));
         }
         return new Holds(next);
     }
@@ -107,7 +107,7 @@ record Holds(List<Hold> holds) {
 
     private static Holds decode(byte[] content) {
         List<Hold> holds = new ArrayList<>();
-        for (String line : NoteLines.after(FORMAT, content)) {
+        for (String line : RecordText.linesAfter(FORMAT, content)) {
             Map<String, @Nullable Object> fields = FlatJson.read(line);
             holds.add(new Hold(
                     NodeId.of(FlatJson.required(fields, "node", String.class)),

@@ -2,7 +2,6 @@ package dev.handover.continuity;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -23,19 +22,6 @@ public record Incident(String id, Instant opened, @Nullable Instant closed, List
     public Incident {
         troubles = List.copyOf(troubles);
         clues = List.copyOf(clues);
-    }
-
-    /** Returns an incident with these troubles and clues. There must be at least one trouble. */
-    static Incident of(String id, List<Trouble> troubles, List<Clue> clues) {
-        List<Trouble> sorted =
-                troubles.stream().sorted(Comparator.comparing(Trouble::from)).toList();
-        boolean open = sorted.stream().anyMatch(trouble -> trouble.to() == null);
-        Instant end = sorted.get(0).from();
-        for (Trouble trouble : sorted) {
-            Instant to = trouble.to();
-            end = to != null && to.isAfter(end) ? to : end;
-        }
-        return new Incident(id, sorted.get(0).from(), open ? null : end, sorted, Clue.likeliestFirst(clues, sorted));
     }
 
     /** Returns whether something is still wrong. */

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,7 @@ final class IncidentMerge {
         }
 
         Incident incident() {
-            return Incident.of(id, troubles, clues);
+            return IncidentMerge.incident(id, troubles, clues);
         }
     }
 
@@ -74,6 +75,19 @@ final class IncidentMerge {
         return incidents;
     }
 
+    /** Returns an incident with these troubles and clues. There must be at least one trouble. */
+    static Incident incident(String id, List<Trouble> troubles, List<Clue> clues) {
+        List<Trouble> sorted =
+                troubles.stream().sorted(Comparator.comparing(Trouble::from)).toList();
+        boolean open = sorted.stream().anyMatch(trouble -> trouble.to() == null);
+        Instant end = sorted.get(0).from();
+        for (Trouble trouble : sorted) {
+            Instant to = trouble.to();
+            end = to != null && to.isAfter(end) ? to : end;
+        }
+        return new Incident(id, sorted.get(0).from(), open ? null : end, sorted, Causes.likeliestFirst(clues, sorted));
+    }
+
     private void end(NodeId node, Instant at) {
         end(trouble -> trouble.node().equals(node), at);
     }
@@ -82,7 +96,7 @@ final class IncidentMerge {
         for (Growing incident : all) {
             incident.troubles.replaceAll(
                     trouble -> trouble.to() == null && trouble.from().isBefore(at) && which.test(trouble)
-                            ? trouble.endedAt(at)
+                            ? ended(trouble, at)
                             : trouble);
         }
     }
@@ -101,7 +115,7 @@ final class IncidentMerge {
         Trouble trouble = told.trouble();
         for (Growing incident : all) {
             for (int i = 0; i < incident.troubles.size(); i++) {
-                if (incident.troubles.get(i).isSameAs(trouble)) {
+                if (isSame(incident.troubles.get(i), trouble)) {
                     incident.troubles.set(i, trouble);
                     return;
                 }
@@ -114,6 +128,28 @@ final class IncidentMerge {
             String id = trouble.node() + "-" + trouble.from().toEpochMilli();
             all.add(new Growing(id, List.of(trouble), List.of()));
         }
+    }
+
+    /** Returns whether both describe the same trouble. One may have ended meanwhile. */
+    private static boolean isSame(Trouble one, Trouble other) {
+        return one.kind() == other.kind()
+                && one.node().equals(other.node())
+                && one.from().equals(other.from())
+                && one.subject().equals(other.subject())
+                && Objects.equals(one.about(), other.about());
+    }
+
+    /** Returns the same trouble with an end. */
+    static Trouble ended(Trouble trouble, Instant end) {
+        return new Trouble(
+                trouble.kind(),
+                trouble.node(),
+                trouble.subject(),
+                trouble.subjects(),
+                trouble.from(),
+                end.isBefore(trouble.from()) ? trouble.from() : end,
+                trouble.about(),
+                trouble.detail());
     }
 
     /** Returns the newest incident to which the trouble belongs; null if there is none. */
@@ -154,7 +190,7 @@ final class IncidentMerge {
         long own = growing.clues.stream()
                 .filter(clue -> found.stream().anyMatch(each -> each.node().equals(clue.node())))
                 .count();
-        for (Clue clue : Clue.likeliestFirst(found, incident.troubles())) {
+        for (Clue clue : Causes.likeliestFirst(found, incident.troubles())) {
             if (own < MAX_CLUES_OF_A_NODE && !growing.clues.contains(clue)) {
                 growing.clues.add(clue);
                 own++;

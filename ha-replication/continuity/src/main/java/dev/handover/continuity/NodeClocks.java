@@ -38,7 +38,7 @@ final class NodeClocks implements AutoCloseable {
     private final Peers peers;
     private final Soon look;
     private volatile LongSupplier wall;
-    private volatile ClockCheck known = ClockCheck.GOOD;
+    private volatile ClockCheck known = ClockComparison.GOOD;
     // Guarded by this:
     private @Nullable RecordStore records;
     private boolean busy;
@@ -109,7 +109,7 @@ final class NodeClocks implements AutoCloseable {
 
     /** Writes a record, reads when the store has stored it, and writes the difference. */
     private CompletableFuture<?> compare(RecordStore store) {
-        String name = ClockCheck.record(self);
+        String name = ClockComparison.record(self);
         long base = base();
         return store.read(name).thenCompose(before -> {
             int version = before.map(VersionedRecord::version).orElse(RecordStore.NOT_EXISTING);
@@ -146,7 +146,9 @@ final class NodeClocks implements AutoCloseable {
                     : CompletableFuture.completedFuture(null);
         }
         return write(
-                store, applied, new ClockCheck.Offset(sentMillis + tookMillis / 2 - storeMillis, tookMillis / 2 + 1));
+                store,
+                applied,
+                new ClockComparison.Offset(sentMillis + tookMillis / 2 - storeMillis, tookMillis / 2 + 1));
     }
 
     /** Compares the clocks if the store does not report when it has stored a record. */
@@ -158,15 +160,15 @@ final class NodeClocks implements AutoCloseable {
             if (storeMillis == VersionedRecord.UNKNOWN) {
                 close(); // a store that does not provide the time now never will
             } else if (tookMillis <= SLOW_MILLIS) {
-                return write(store, applied, new ClockCheck.Offset(aheadMillis, tookMillis + 1));
+                return write(store, applied, new ClockComparison.Offset(aheadMillis, tookMillis + 1));
             }
             return CompletableFuture.completedFuture(null);
         });
     }
 
     private CompletableFuture<@Nullable RecordOutcome> write(
-            RecordStore store, RecordOutcome.Applied applied, ClockCheck.Offset offset) {
-        return store.compareAndSet(ClockCheck.record(self), applied.version(), bytes(offset.stored()))
+            RecordStore store, RecordOutcome.Applied applied, ClockComparison.Offset offset) {
+        return store.compareAndSet(ClockComparison.record(self), applied.version(), bytes(offset.stored()))
                 .thenApply(outcome -> outcome);
     }
 
@@ -180,7 +182,7 @@ final class NodeClocks implements AutoCloseable {
     private CompletableFuture<?> readOthers(RecordStore store) {
         TreeSet<NodeId> nodes = new TreeSet<>(peers.connected());
         nodes.add(self);
-        return ClockCheck.read(store, nodes).thenAccept(this::found);
+        return ClockComparison.read(store, nodes).thenAccept(this::found);
     }
 
     private void found(ClockCheck check) {

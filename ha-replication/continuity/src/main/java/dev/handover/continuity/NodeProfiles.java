@@ -16,7 +16,7 @@ import org.slf4j.Logger;
  * Keeps the profile of a node up to date in the configuration store, and reads those of the others when they are asked
  * for. Without changes and questions, it writes and reads once an hour. Any thread.
  */
-final class NodeProfiles implements Profiles.Source, AutoCloseable {
+final class NodeProfiles implements ProfileSource, AutoCloseable {
     private static final Logger LOG = Loggers.of(NodeProfiles.class);
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long RETRY_NANOS = 2 * SECOND_NANOS;

@@ -2,7 +2,6 @@ package dev.handover.continuity;
 
 import dev.handover.NodeId;
 import dev.handover.evidence.FlatJson;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -26,20 +25,6 @@ final class NoteLines {
             LINE, INCIDENT, "kind", "cause", "node", "from", "at", "about", "evidence", "service", "generation");
 
     private NoteLines() {}
-
-    /**
-     * Returns the lines of a record after the first one, which names its format.
-     *
-     * @throws IllegalArgumentException if it names another format
-     */
-    static List<String> after(String format, byte[] content) {
-        List<String> lines = new String(content, StandardCharsets.UTF_8).lines().toList();
-        if (lines.isEmpty() || !lines.get(0).equals(format)) {
-            throw new IllegalArgumentException("it begins with '" + (lines.isEmpty() ? "" : lines.get(0))
-                    + "', expected '" + format + "': a later release wrote it");
-        }
-        return lines.subList(1, lines.size());
-    }
 
     /** Returns a key that identifies a line. */
     static String key(Map<String, @Nullable Object> fields) {
@@ -76,13 +61,13 @@ final class NoteLines {
         }
         return new Trouble(
                 kind,
-                NodeId.of(Failover.required(fields, "node", String.class)),
-                Failover.required(fields, "subject", String.class),
-                Math.toIntExact(Failover.required(fields, "subjects", Long.class)),
-                Instant.parse(Failover.required(fields, "from", String.class)),
+                NodeId.of(FlatJson.required(fields, "node", String.class)),
+                FlatJson.required(fields, "subject", String.class),
+                Math.toIntExact(FlatJson.required(fields, "subjects", Long.class)),
+                Instant.parse(FlatJson.required(fields, "from", String.class)),
                 fields.get("to") instanceof String to ? Instant.parse(to) : null,
                 fields.get("about") instanceof String about ? NodeId.of(about) : null,
-                Failover.required(fields, "detail", String.class));
+                FlatJson.required(fields, "detail", String.class));
     }
 
     static Map<String, @Nullable Object> fields(String incident, Clue clue) {
@@ -108,10 +93,10 @@ final class NoteLines {
         }
         return new Clue(
                 cause,
-                NodeId.of(Failover.required(fields, "node", String.class)),
-                Instant.parse(Failover.required(fields, "at", String.class)),
-                NodeId.of(Failover.required(fields, "about", String.class)),
-                Failover.required(fields, "evidence", String.class));
+                NodeId.of(FlatJson.required(fields, "node", String.class)),
+                Instant.parse(FlatJson.required(fields, "at", String.class)),
+                NodeId.of(FlatJson.required(fields, "about", String.class)),
+                FlatJson.required(fields, "evidence", String.class));
     }
 
     static Map<String, @Nullable Object> fields(Switched switched) {
@@ -130,9 +115,9 @@ final class NoteLines {
         return !SWITCH.equals(fields.get(LINE))
                 ? null
                 : new Switched(
-                        Failover.required(fields, "service", String.class),
-                        Failover.required(fields, "generation", Long.class),
-                        Instant.parse(Failover.required(fields, "at", String.class)),
+                        FlatJson.required(fields, "service", String.class),
+                        FlatJson.required(fields, "generation", Long.class),
+                        Instant.parse(FlatJson.required(fields, "at", String.class)),
                         fields.get("restoredMillis") instanceof Long millis ? Duration.ofMillis(millis) : null);
     }
 }

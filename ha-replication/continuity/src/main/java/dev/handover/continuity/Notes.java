@@ -53,19 +53,12 @@ record Notes(
     private static final String FORMAT = "format=1";
     private static final int MAX_BYTES = 96 << 10;
     private static final int MAX_SWITCHES = 100;
-    /** Maximum length of a text that comes from outside, such as a message of an event. */
-    private static final int MAX_TEXT = 200;
 
     Notes {
         incidents = List.copyOf(incidents);
         switches = List.copyOf(switches);
         others = List.copyOf(others);
         more = Map.copyOf(more);
-    }
-
-    /** Returns the text, cut off at the maximum length. */
-    static String shortened(String text) {
-        return text.length() <= MAX_TEXT ? text : text.substring(0, MAX_TEXT - 1) + "…";
     }
 
     Notes withTargets(Targets next) {
@@ -133,7 +126,7 @@ record Notes(
     }
 
     private static Targets targets(Map<String, @Nullable Object> fields) {
-        Targets targets = Targets.NONE.withMaxAge(Duration.parse(Failover.required(fields, "maxAge", String.class)));
+        Targets targets = Targets.NONE.withMaxAge(Duration.parse(FlatJson.required(fields, "maxAge", String.class)));
         for (Failure failure : Failure.values()) {
             if (fields.get(failure.id()) instanceof String target) {
                 targets = targets.with(failure, Duration.parse(target));
@@ -157,7 +150,7 @@ record Notes(
         List<Switched> switches = new ArrayList<>();
         List<String> others = new ArrayList<>();
         Map<String, Map<String, @Nullable Object>> more = new HashMap<>();
-        for (String line : NoteLines.after(FORMAT, content)) {
+        for (String line : RecordText.linesAfter(FORMAT, content)) {
             Map<String, @Nullable Object> fields = FlatJson.read(line);
             String incident = fields.get(NoteLines.INCIDENT) instanceof String id ? id : "";
             Trouble trouble = NoteLines.trouble(fields);
@@ -183,7 +176,8 @@ record Notes(
         clueLines.keySet().removeAll(troubles.keySet());
         clueLines.values().forEach(others::addAll); // clues of an incident that only later releases know
         List<Incident> incidents = new ArrayList<>();
-        troubles.forEach((id, found) -> incidents.add(Incident.of(id, found, clues.getOrDefault(id, List.of()))));
+        troubles.forEach(
+                (id, found) -> incidents.add(IncidentMerge.incident(id, found, clues.getOrDefault(id, List.of()))));
         return new Notes(targets, incidents, switches, others, more);
     }
 

@@ -68,27 +68,4 @@ public record Profile(
     public Optional<String> part(String name) {
         return Optional.ofNullable(parts.get(name));
     }
-
-    /** Returns a copy with other values for what changes without a change of the node. */
-    Profile at(boolean isRunning, Instant time) {
-        return new Profile(
-                node,
-                isRunning,
-                started,
-                time,
-                release,
-                version,
-                host,
-                machine,
-                zone,
-                address,
-                dataDirectory,
-                groups,
-                groupCount,
-                archive,
-                archiveEncrypted,
-                adminOptions,
-                risks,
-                parts);
-    }
 }

@@ -77,7 +77,7 @@ final class ProfileMaker {
                 true,
                 started,
                 now,
-                Objects.requireNonNullElse(EvidenceScope.release(), ""),
+                Objects.requireNonNullElse(ScopeFields.release(), ""),
                 version(groups),
                 own.name(),
                 own.id(),
@@ -116,10 +116,14 @@ final class ProfileMaker {
         }
         heapMeter.get().flatMap(use -> heap.sample(now.toEpochMilli(), use)).ifPresent(risks::add);
         return risks.stream()
-                .sorted(Risk.WORST_FIRST)
+                .sorted(RiskRules.WORST_FIRST)
                 .limit(MAX_RISKS)
-                .map(risk -> risk.since() == null ? risk.since(firstSeen(risk, now)) : risk)
+                .map(risk -> risk.since() == null ? since(risk, firstSeen(risk, now)) : risk)
                 .toList();
+    }
+
+    private static Risk since(Risk risk, Instant time) {
+        return new Risk(risk.kind(), risk.severity(), risk.subject(), risk.problem(), risk.remedy(), time);
     }
 
     private Instant firstSeen(Risk risk, Instant now) {

@@ -87,7 +87,7 @@ final class ProfileRecord {
     private boolean isStored(Profile profile) {
         return stored != null
                 && Duration.between(stored.written(), profile.written()).abs().compareTo(AGAIN) < 0
-                && stored.equals(profile.at(true, stored.written()));
+                && stored.equals(ClusterFacts.at(profile, true, stored.written()));
     }
 
     private byte[] encoded(Profile profile) {

@@ -21,31 +21,19 @@ import org.jspecify.annotations.Nullable;
  * the methods.
  */
 public final class Profiles {
-    /** Provides the state of a cluster. */
-    interface Source {
-        /** Returns the present state. May wait. */
-        ClusterFacts facts();
-
-        /** Returns the state that was read last, without waiting; empty if there is none. */
-        Optional<ClusterFacts> knownFacts();
-
-        Contributions contributions();
-
-        void changed();
-    }
 
     private record Found(ClusterFacts facts, List<Proof> proofs, List<Risk> risks) {}
 
-    private final Source source;
+    private final ProfileSource source;
     private volatile @Nullable Found found;
 
-    Profiles(Source source) {
+    Profiles(ProfileSource source) {
         this.source = source;
     }
 
     /** Returns the profiles as a tool has read them. */
     static Profiles of(ClusterFacts facts) {
-        return new Profiles(new Source() {
+        return new Profiles(new ProfileSource() {
             @Override
             public ClusterFacts facts() {
                 return facts;

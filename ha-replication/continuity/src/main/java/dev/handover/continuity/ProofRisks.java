@@ -115,7 +115,7 @@ final class ProofRisks {
     }
 
     private static String remedy(ClusterFacts facts, DrillKind drill, GroupId group, Configuration configuration) {
-        if (facts.copies(configuration).size() < drill.copies()) {
+        if (facts.copies(configuration).size() < DrillScenario.of(drill).copies()) {
             return "start a third replica, which a drill needs; or at a quiet time, "
                     + (drill == DrillKind.EXIT ? "end with 'kill -KILL'" : "pause with 'kill -STOP' for ten seconds")
                     + " the process of node " + configuration.leader().node() + ", which leads group " + group;

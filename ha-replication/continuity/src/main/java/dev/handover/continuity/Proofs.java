@@ -64,7 +64,7 @@ final class Proofs {
                     continue;
                 }
             }
-            if (failover != null || failure.isExpected()) {
+            if (failover != null || FailureKinds.isExpected(failure)) {
                 table.add(proof(failure, failover, targets, now));
             }
         }

@@ -45,7 +45,7 @@ final class RestoreRecord {
                     new IOException("the configuration store did not take the record of a restore in " + ATTEMPTS
                             + " attempts; repeat the rehearsal"));
         }
-        return records.read(FailoverRecorder.RECORD).thenCompose(found -> {
+        return records.read(Book.RECORD).thenCompose(found -> {
             SharedRecord.Format<Book> format = Book.format(restored.at().toEpochMilli());
             Book book = found.map(VersionedRecord::content).map(format::decode).orElseGet(format::begin);
             if (book.failovers().anyMatch(known -> known.covers(restored))) {
@@ -53,7 +53,7 @@ final class RestoreRecord {
                 return CompletableFuture.<Void>completedFuture(null);
             }
             int version = found.map(VersionedRecord::version).orElse(RecordStore.NOT_EXISTING);
-            return records.compareAndSet(FailoverRecorder.RECORD, version, format.encode(book.with(restored)))
+            return records.compareAndSet(Book.RECORD, version, format.encode(book.with(restored)))
                     .thenCompose(outcome -> outcome instanceof RecordOutcome.Applied
                             ? CompletableFuture.<Void>completedFuture(null)
                             : store(records, restored, attempts - 1));

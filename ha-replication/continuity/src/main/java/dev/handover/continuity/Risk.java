@@ -1,7 +1,6 @@
 package dev.handover.continuity;
 
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record Risk(
         Kind kind, Severity severity, String subject, String problem, String remedy, @Nullable Instant since) {
-    /** Orders risks by severity, then by kind and subject. */
-    static final Comparator<Risk> WORST_FIRST =
-            Comparator.comparing(Risk::severity).thenComparing(Risk::kind).thenComparing(Risk::subject);
 
     /** Checks that nothing is missing. */
     public Risk {
@@ -103,10 +99,6 @@ public record Risk(
         public String title() {
             return title;
         }
-    }
-
-    Risk since(Instant time) {
-        return new Risk(kind, severity, subject, problem, remedy, time);
     }
 
     /** Returns the risk in one line. */

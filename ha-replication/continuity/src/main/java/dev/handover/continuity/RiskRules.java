@@ -1,12 +1,17 @@
 package dev.handover.continuity;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
 /** Finds all risks of a cluster. Pure. */
 final class RiskRules {
+    /** Orders risks by severity, then by kind and subject. */
+    static final Comparator<Risk> WORST_FIRST =
+            Comparator.comparing(Risk::severity).thenComparing(Risk::kind).thenComparing(Risk::subject);
+
     private RiskRules() {}
 
     /** Returns the risks, the worst first. */
@@ -18,7 +23,7 @@ final class RiskRules {
         VersionRisks.of(facts).ifPresent(risks::add);
         clocks(facts).ifPresent(risks::add);
         facts.current().forEach(profile -> risks.addAll(profile.risks()));
-        return risks.stream().sorted(Risk.WORST_FIRST).toList();
+        return risks.stream().sorted(WORST_FIRST).toList();
     }
 
     private static Optional<Risk> clocks(ClusterFacts facts) {

@@ -33,11 +33,11 @@ final class Sightings {
     /**
      * Collects what has to be recorded now, and discards what is already recorded.
      *
-     * @return nanoseconds until the next call is necessary; {@link GroupHistory#NEVER} if nothing waits
+     * @return nanoseconds until the next call is necessary; {@link Soon#NEVER} if nothing waits
      */
     synchronized long collect(Book book, long nowNanos, List<Failover> due) {
         waiting.removeIf(sighting -> book.failovers().anyMatch(known -> known.covers(sighting.failover())));
-        long wait = GroupHistory.NEVER;
+        long wait = Soon.NEVER;
         for (Sighting sighting : waiting) {
             long left = sighting.dueNanos() - nowNanos;
             if (left > 0) {

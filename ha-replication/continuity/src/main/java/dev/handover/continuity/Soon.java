@@ -10,6 +10,9 @@ import org.slf4j.Logger;
  * Runs a task after a delay, once for all requests until then. It has no thread of its own. Any thread may call it.
  */
 final class Soon implements AutoCloseable {
+    /** The delay for which no run is planned. */
+    static final long NEVER = Long.MAX_VALUE;
+
     private static final Logger LOG = Loggers.of(Soon.class);
 
     private final Environment environment;
@@ -23,9 +26,9 @@ final class Soon implements AutoCloseable {
         this.task = task;
     }
 
-    /** Plans a run, unless an earlier one is already planned. {@link GroupHistory#NEVER} plans none. */
+    /** Plans a run, unless an earlier one is already planned. {@link #NEVER} plans none. */
     void in(long delayNanos) {
-        if (delayNanos == GroupHistory.NEVER) {
+        if (delayNanos == NEVER) {
             return;
         }
         Run run;

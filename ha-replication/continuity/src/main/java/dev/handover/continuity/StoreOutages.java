@@ -69,12 +69,12 @@ final class StoreOutages {
     /**
      * Adds an outage that is over to the observations to be recorded.
      *
-     * @return nanoseconds until the next call is necessary; {@link GroupHistory#NEVER} if nothing waits
+     * @return nanoseconds until the next call is necessary; {@link Soon#NEVER} if nothing waits
      */
     synchronized long collect(CallerReads reads, long nowNanos, Sightings sightings) {
         Instant end = over;
         if (end == null) {
-            return GroupHistory.NEVER;
+            return Soon.NEVER;
         }
         GroupId slowest = null;
         long longest = -1;
@@ -93,7 +93,7 @@ final class StoreOutages {
         }
         read.clear();
         over = null;
-        return GroupHistory.NEVER;
+        return Soon.NEVER;
     }
 
     private Failover outage(GroupId slowest, long gapNanos, Instant end) {

@@ -70,7 +70,7 @@ public record Targets(Map<Failure, Duration> recovery, Duration maxAge, @Nullabl
     Duration shortest() {
         Duration least = null;
         for (Map.Entry<Failure, Duration> target : recovery.entrySet()) {
-            boolean interrupts = target.getKey().changesLeader() || target.getKey() == Failure.STORE_AWAY;
+            boolean interrupts = FailureKinds.changesLeader(target.getKey()) || target.getKey() == Failure.STORE_AWAY;
             if (interrupts && (least == null || target.getValue().compareTo(least) < 0)) {
                 least = target.getValue();
             }

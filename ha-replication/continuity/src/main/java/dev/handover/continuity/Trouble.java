@@ -2,7 +2,6 @@ package dev.handover.continuity;
 
 import dev.handover.NodeId;
 import java.time.Instant;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,24 +60,5 @@ public record Trouble(
         public String title() {
             return title;
         }
-
-        /** Returns whether each subject is a trouble of its own. Other kinds combine the groups that have them. */
-        boolean isNamed() {
-            return this == BREAKER || this == BUDGET;
-        }
-    }
-
-    /** Returns whether both describe the same trouble. One may have ended meanwhile. */
-    boolean isSameAs(Trouble other) {
-        return kind == other.kind
-                && node.equals(other.node)
-                && from.equals(other.from)
-                && subject.equals(other.subject)
-                && Objects.equals(about, other.about);
-    }
-
-    /** Returns the same trouble with an end. */
-    Trouble endedAt(Instant end) {
-        return new Trouble(kind, node, subject, subjects, from, end.isBefore(from) ? from : end, about, detail);
     }
 }

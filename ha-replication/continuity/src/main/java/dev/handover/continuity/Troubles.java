@@ -63,7 +63,7 @@ final class Troubles {
             this.from = at;
             this.fromNanos = nanos;
             this.about = about;
-            this.detail = Notes.shortened(detail);
+            this.detail = RecordText.shortened(detail);
         }
     }
 
@@ -83,6 +83,11 @@ final class Troubles {
 
     Troubles(NodeId self) {
         this.self = self;
+    }
+
+    /** Returns whether each subject is a trouble of its own. Other kinds combine the groups that have them. */
+    static boolean isNamed(Kind kind) {
+        return kind == Kind.BREAKER || kind == Kind.BUDGET;
     }
 
     /** Returns the last known leader of the group. */
@@ -152,7 +157,7 @@ final class Troubles {
         leaders.remove(group);
         redundancies.remove(group);
         for (Kind kind : Kind.values()) {
-            if (!kind.isNamed()) { // a guard may have the name of a group
+            if (!isNamed(kind)) { // a guard may have the name of a group
                 end(kind, group.value(), at);
             }
         }
@@ -199,7 +204,7 @@ final class Troubles {
     private void begin(Kind kind, String subject, Instant at, long nanos, @Nullable NodeId about, String detail) {
         Running trouble = null;
         for (Running known : running) {
-            boolean isSame = kind.isNamed() ? known.subject.equals(subject) : Objects.equals(known.about, about);
+            boolean isSame = isNamed(kind) ? known.subject.equals(subject) : Objects.equals(known.about, about);
             trouble = known.kind == kind && isSame ? known : trouble;
         }
         if (trouble == null) {
@@ -272,10 +277,10 @@ final class Troubles {
     }
 
     /**
-     * Returns the nanoseconds until something else has to be reported; {@link GroupHistory#NEVER} if there is nothing.
+     * Returns the nanoseconds until something else has to be reported; {@link Soon#NEVER} if there is nothing.
      */
     synchronized long nextNanos(long nowNanos) {
-        long next = GroupHistory.NEVER;
+        long next = Soon.NEVER;
         for (Running trouble : over) {
             long left = SOON_NANOS - (nowNanos - trouble.fromNanos);
             next = left > 0 ? Math.min(next, left) : next; // otherwise it waits for the record

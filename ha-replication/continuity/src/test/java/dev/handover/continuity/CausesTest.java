@@ -54,7 +54,7 @@ class CausesTest {
     }
 
     private List<Cause> causes() {
-        return Incident.of("id", troubles, clues).causes().stream()
+        return IncidentMerge.incident("id", troubles, clues).causes().stream()
                 .map(Clue::cause)
                 .toList();
     }

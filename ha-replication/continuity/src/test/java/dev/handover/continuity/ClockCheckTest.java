@@ -3,7 +3,7 @@ package dev.handover.continuity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.NodeId;
-import dev.handover.continuity.ClockCheck.Offset;
+import dev.handover.continuity.ClockComparison.Offset;
 import dev.handover.coordination.VersionedRecord;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -23,7 +23,7 @@ class ClockCheckTest {
         for (int i = 0; i < aheadMillis.length; i++) {
             offsets.put(NodeId.of(String.valueOf((char) ('a' + i))), new Offset(aheadMillis[i], 10));
         }
-        return ClockCheck.of(offsets);
+        return ClockComparison.of(offsets);
     }
 
     @Test
@@ -38,9 +38,9 @@ class ClockCheckTest {
     @Test
     void shouldNotTrustTheStoreMoreThanMostNodes() {
         assertThat(check(HOUR, HOUR + 100, 0).wrong()).containsOnlyKeys(C);
-        assertThat(check(HOUR, HOUR + 100, HOUR)).isEqualTo(ClockCheck.GOOD);
-        assertThat(check(HOUR)).isEqualTo(ClockCheck.GOOD);
-        assertThat(check()).isEqualTo(ClockCheck.GOOD);
+        assertThat(check(HOUR, HOUR + 100, HOUR)).isEqualTo(ClockComparison.GOOD);
+        assertThat(check(HOUR)).isEqualTo(ClockComparison.GOOD);
+        assertThat(check()).isEqualTo(ClockComparison.GOOD);
     }
 
     @Test
@@ -59,8 +59,8 @@ class ClockCheckTest {
 
     @Test
     void shouldAllowForSlowAnswersOfTheStore() {
-        assertThat(ClockCheck.of(Map.of(A, new Offset(0, 900), B, new Offset(2000, 200))))
-                .isEqualTo(ClockCheck.GOOD);
+        assertThat(ClockComparison.of(Map.of(A, new Offset(0, 900), B, new Offset(2000, 200))))
+                .isEqualTo(ClockComparison.GOOD);
     }
 
     @Test

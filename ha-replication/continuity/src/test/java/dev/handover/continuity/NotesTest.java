@@ -26,7 +26,7 @@ class NotesTest {
         Instant from = AT.plusSeconds(100L * number);
         List<Trouble> troubles = new ArrayList<>();
         troubles.add(new Trouble(Kind.values()[number % 7], A, text, 3, from, open ? null : from, null, text));
-        return Incident.of("a-" + number, troubles, List.of(new Clue(Cause.DISK, A, from, A, text)));
+        return IncidentMerge.incident("a-" + number, troubles, List.of(new Clue(Cause.DISK, A, from, A, text)));
     }
 
     @Property(tries = 100)
@@ -76,8 +76,8 @@ class NotesTest {
 
         Notes read = Notes.decode(later.getBytes(StandardCharsets.UTF_8));
         Incident open = read.incidents().get(0);
-        Trouble over = open.troubles().get(0).endedAt(AT.plusSeconds(500));
-        Notes changed = read.withIncidents(List.of(Incident.of(open.id(), List.of(over), open.clues())))
+        Trouble over = IncidentMerge.ended(open.troubles().get(0), AT.plusSeconds(500));
+        Notes changed = read.withIncidents(List.of(IncidentMerge.incident(open.id(), List.of(over), open.clues())))
                 .with(new Switched("orders", 2, AT, null));
 
         assertThat(new String(read.encode(), StandardCharsets.UTF_8)).isEqualTo(later);

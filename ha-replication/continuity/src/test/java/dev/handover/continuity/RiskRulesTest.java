@@ -80,7 +80,7 @@ class RiskRulesTest {
         Configuration configuration =
                 new Configuration(new UUID(0, 0), 1, inSync.get(0), inSync, 1, 1, new UUID(0, 0), "").withSpare(spare);
         ClusterFacts.Stored stored =
-                new ClusterFacts.Stored(profiles, Map.of(GROUP, configuration), servers, ClockCheck.GOOD);
+                new ClusterFacts.Stored(profiles, Map.of(GROUP, configuration), servers, ClockComparison.GOOD);
         return RiskRules.of(
                         ClusterFacts.of(NOW, List.copyOf(members.values()), stored, voters, "--voters LIST", ""),
                         proofs)

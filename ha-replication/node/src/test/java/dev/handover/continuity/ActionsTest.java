@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 class ActionsTest {
     private static final NodeId A = NodeId.of("a");
     private static final NodeId B = NodeId.of("b");
-    private static final EvidenceScope SCOPE = EvidenceScope.of("shop");
+    private static final EvidenceScope SCOPE = new EvidenceScope("shop", "", group -> "", null, Targets.NONE);
 
     private final ExecutorService storeThread = Executors.newSingleThreadExecutor();
     private final ExecutorService nodes = Executors.newCachedThreadPool();
@@ -87,15 +87,15 @@ class ActionsTest {
     }
 
     private void open(Trouble... troubles) {
-        incidents.add(Incident.of("incident-" + incidents.size(), List.of(troubles), List.of()));
+        incidents.add(IncidentMerge.incident("incident-" + incidents.size(), List.of(troubles), List.of()));
     }
 
     private void endAll() {
         Instant now = Instant.ofEpochMilli(millis.get());
-        incidents.replaceAll(incident -> Incident.of(
+        incidents.replaceAll(incident -> IncidentMerge.incident(
                 incident.id(),
                 incident.troubles().stream()
-                        .map(trouble -> trouble.to() == null ? trouble.endedAt(now) : trouble)
+                        .map(trouble -> trouble.to() == null ? IncidentMerge.ended(trouble, now) : trouble)
                         .toList(),
                 List.of()));
     }
