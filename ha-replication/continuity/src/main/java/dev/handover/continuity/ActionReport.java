@@ -1,6 +1,7 @@
 package dev.handover.continuity;
 
 import dev.handover.NodeId;
+import dev.handover.continuity.internal.action.ActionRun;
 import java.time.Instant;
 import java.util.Locale;
 

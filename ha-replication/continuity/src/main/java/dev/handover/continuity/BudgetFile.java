@@ -1,6 +1,9 @@
 package dev.handover.continuity;
 
 import dev.handover.NodeId;
+import dev.handover.continuity.internal.budget.BurnRates;
+import dev.handover.continuity.internal.support.BackgroundWriter;
+import dev.handover.continuity.internal.support.RecordText;
 import dev.handover.evidence.FlatJson;
 import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;

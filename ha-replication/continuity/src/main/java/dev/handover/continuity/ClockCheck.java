@@ -1,6 +1,7 @@
 package dev.handover.continuity;
 
 import dev.handover.NodeId;
+import dev.handover.continuity.internal.clock.ClockComparison;
 import dev.handover.coordination.RecordStore;
 import dev.handover.internal.ApplicationFutures;
 import dev.handover.internal.Environment;

@@ -1,6 +1,9 @@
 package dev.handover.continuity;
 
 import dev.handover.GroupId;
+import dev.handover.continuity.internal.audit.DrillLog;
+import dev.handover.continuity.internal.drill.DrillState;
+import dev.handover.continuity.internal.drill.DrillStore;
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import java.time.Instant;

@@ -1,5 +1,6 @@
 package dev.handover.continuity;
 
+import dev.handover.continuity.internal.budget.BurnRates;
 import dev.handover.guard.Guard;
 import dev.handover.guard.GuardStatus;
 import java.math.BigDecimal;

@@ -1,5 +1,7 @@
 package dev.handover.continuity;
 
+import dev.handover.continuity.internal.audit.CheckpointCheck;
+import dev.handover.continuity.internal.audit.ScopeFields;
 import dev.handover.evidence.ChainCheck;
 import dev.handover.evidence.ChainCheck.Finding;
 import dev.handover.evidence.HashedRecord;

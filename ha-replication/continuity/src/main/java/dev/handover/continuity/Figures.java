@@ -1,7 +1,12 @@
 package dev.handover.continuity;
 
 import dev.handover.GroupId;
-import dev.handover.continuity.Failover.Measured;
+import dev.handover.continuity.internal.audit.Book;
+import dev.handover.continuity.internal.audit.Failover;
+import dev.handover.continuity.internal.audit.Failover.Measured;
+import dev.handover.continuity.internal.audit.FailureKinds;
+import dev.handover.continuity.internal.audit.Link;
+import dev.handover.continuity.internal.incident.Switched;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

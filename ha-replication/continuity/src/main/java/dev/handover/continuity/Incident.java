@@ -1,5 +1,6 @@
 package dev.handover.continuity;
 
+import dev.handover.continuity.internal.incident.Causes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -2,6 +2,10 @@ package dev.handover.continuity;
 
 import dev.handover.Expiring;
 import dev.handover.Registration;
+import dev.handover.continuity.internal.profile.Contributions;
+import dev.handover.continuity.internal.profile.ProfileSource;
+import dev.handover.continuity.internal.risk.ClusterFacts;
+import dev.handover.continuity.internal.risk.RiskRules;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;

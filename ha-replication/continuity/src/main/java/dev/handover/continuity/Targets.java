@@ -1,5 +1,6 @@
 package dev.handover.continuity;
 
+import dev.handover.continuity.internal.audit.FailureKinds;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumMap;

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.handover.NodeId;
 import dev.handover.continuity.ErrorBudget.State;
+import dev.handover.continuity.internal.budget.BurnRates;
+import dev.handover.continuity.internal.budget.Holds;
+import dev.handover.continuity.internal.incident.Notes;
 import dev.handover.guard.Guard;
 import dev.handover.internal.Environment;
 import java.io.IOException;

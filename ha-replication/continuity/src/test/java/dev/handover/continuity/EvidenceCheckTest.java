@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.continuity.Failover.Measured;
+import dev.handover.continuity.internal.audit.Book;
+import dev.handover.continuity.internal.audit.Evidence;
+import dev.handover.continuity.internal.audit.Failover;
+import dev.handover.continuity.internal.audit.Failover.Measured;
+import dev.handover.continuity.internal.audit.Link;
 import dev.handover.evidence.Checkpoint;
 import dev.handover.evidence.HashedRecord;
 import dev.handover.evidence.RecordChain;
@@ -84,7 +88,9 @@ class EvidenceCheckTest {
         return lines.isEmpty() ? "" : String.join("\n", lines) + "\n";
     }
 
-    /** Each of them names the first record concerned: a changed character, a removed, moved or repeated record, a cut. */
+    /**
+     * Each of them names the first record concerned: a changed character, a removed, moved or repeated record, a cut.
+     */
     @Test
     void shouldNameTheFirstRecordOfAThousandEdits() {
         Random random = new Random(SEED);
@@ -216,7 +222,9 @@ class EvidenceCheckTest {
         return log.replaceAll(" chain [0-9a-f]{16}", "");
     }
 
-    /** After the loss of ZooKeeper's data the records start empty. The collected logs have checkpoints of both chains. */
+    /**
+     * After the loss of ZooKeeper's data the records start empty. The collected logs have checkpoints of both chains.
+     */
     @Test
     void shouldVerifyExportsFromBeforeAndAfterALossOfTheRecords() {
         StringBuilder log = new StringBuilder();

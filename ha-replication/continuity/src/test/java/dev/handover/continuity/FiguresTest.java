@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.continuity.Failover.Measured;
+import dev.handover.continuity.internal.audit.Book;
+import dev.handover.continuity.internal.audit.Failover;
+import dev.handover.continuity.internal.audit.Failover.Measured;
+import dev.handover.continuity.internal.incident.Switched;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

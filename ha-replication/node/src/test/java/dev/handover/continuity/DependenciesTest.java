@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.handover.Registration;
 import dev.handover.continuity.Dependency.Kind;
 import dev.handover.continuity.Dependency.State;
+import dev.handover.continuity.internal.dependency.DependencyProfile;
+import dev.handover.continuity.internal.dependency.Watched;
 import dev.handover.guard.EndpointGroup;
 import dev.handover.guard.EndpointGroupBuilder;
 import dev.handover.guard.Guard;

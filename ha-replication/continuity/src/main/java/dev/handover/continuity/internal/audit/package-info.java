@@ -1,0 +1,8 @@
+/**
+ * Internal: the hash-chained records of failovers, drills and restores. Read {@code Book} and {@code Failover} first;
+ * {@code Proofs} judges the records against the targets. No release promises this package.
+ */
+@NullMarked
+package dev.handover.continuity.internal.audit;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,8 @@
+/**
+ * Internal: {@code Incidents} merges a node's troubles and clues into the cluster's {@code Notes}, and {@code Causes}
+ * finds what led to an incident. No release promises this package.
+ */
+@NullMarked
+package dev.handover.continuity.internal.incident;
+
+import org.jspecify.annotations.NullMarked;

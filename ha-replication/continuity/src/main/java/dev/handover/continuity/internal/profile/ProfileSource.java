@@ -1,0 +1,18 @@
+package dev.handover.continuity.internal.profile;
+
+import dev.handover.continuity.Profiles;
+import dev.handover.continuity.internal.risk.ClusterFacts;
+import java.util.Optional;
+
+/** Provides the state of a cluster to {@link Profiles}. */
+public interface ProfileSource {
+    /** Returns the present state. May wait. */
+    ClusterFacts facts();
+
+    /** Returns the state that was read last, without waiting; empty if there is none. */
+    Optional<ClusterFacts> knownFacts();
+
+    Contributions contributions();
+
+    void changed();
+}

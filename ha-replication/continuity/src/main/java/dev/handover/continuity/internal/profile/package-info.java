@@ -1,0 +1,8 @@
+/**
+ * Internal: {@code NodeProfiles} publishes a node's profile in the configuration store, and {@code ClusterView} reads
+ * those of the others. No release promises this package.
+ */
+@NullMarked
+package dev.handover.continuity.internal.profile;
+
+import org.jspecify.annotations.NullMarked;
