@@ -3,10 +3,10 @@ package dev.handover.continuity;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.continuity.ErrorBudget.State;
-import dev.handover.continuity.internal.budget.Holds;
+import dev.handover.continuity.internal.budget.BudgetHolds;
+import dev.handover.continuity.internal.support.CoalescingTimer;
 import dev.handover.continuity.internal.support.RecordText;
 import dev.handover.continuity.internal.support.SharedRecord;
-import dev.handover.continuity.internal.support.Soon;
 import dev.handover.coordination.RecordStore;
 import dev.handover.guard.Guard;
 import dev.handover.internal.Environment;
@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Judges the error budgets of a node once a minute, and shares in {@link Holds} whether one burns. A node without a
- * budget has no timer for them, and does not watch the record. Any thread.
+ * Judges the error budgets of a node once a minute, and shares in {@link BudgetHolds} whether one burns. A node without
+ * a budget has no timer for them, and does not watch the record. Any thread.
  */
 final class Budgets implements AutoCloseable {
     /** Name of the budget of {@link Targets#availability}. */
@@ -46,8 +46,8 @@ final class Budgets implements AutoCloseable {
     private final Consumer<ErrorBudget> alarmChanged;
 
     private final List<ErrorBudget> budgets = new CopyOnWriteArrayList<>();
-    private final Soon share;
-    private final SharedRecord<Holds> holds;
+    private final CoalescingTimer share;
+    private final SharedRecord<BudgetHolds> holds;
     private volatile LongSupplier wall;
     private volatile Consumer<Boolean> holdChanged = held -> {};
     // Guarded by this:
@@ -62,9 +62,9 @@ final class Budgets implements AutoCloseable {
         this.self = self;
         this.alarmChanged = alarmChanged;
         wall = environment::currentTimeMillis;
-        share = new Soon(environment, this::share);
+        share = new CoalescingTimer(environment, this::share);
         file = new BudgetFile(environment, self, directory);
-        holds = new SharedRecord<>(environment, self, Holds.RECORD, Holds.STORED, () -> share.in(0));
+        holds = new SharedRecord<>(environment, self, BudgetHolds.RECORD, BudgetHolds.STORED, () -> share.schedule(0));
     }
 
     /** Sets the wall clock. Call it before the first budget is added. */
@@ -153,7 +153,7 @@ final class Budgets implements AutoCloseable {
     Optional<String> held() {
         long now = wall.getAsLong();
         return burning()
-                .map(detail -> new Holds.Hold(self, detail, now).describe())
+                .map(detail -> new BudgetHolds.Hold(self, detail, now).describe())
                 .or(() -> holds.known().flatMap(known -> known.reason(self, now)));
     }
 
@@ -206,13 +206,13 @@ final class Budgets implements AutoCloseable {
         holdChanged.accept(held().isPresent());
         holds.offer(new SharedRecord.Change<>() {
             @Override
-            public @Nullable Holds next(Holds now, boolean exists) {
-                Holds next = now.with(self, burning().orElse(null), wall.getAsLong());
+            public @Nullable BudgetHolds next(BudgetHolds now, boolean exists) {
+                BudgetHolds next = now.with(self, burning().orElse(null), wall.getAsLong());
                 return next.equals(now) ? null : next;
             }
 
             @Override
-            public void stored(Holds content) {}
+            public void stored(BudgetHolds content) {}
         });
     }
 

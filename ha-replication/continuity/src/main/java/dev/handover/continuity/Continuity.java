@@ -3,17 +3,17 @@ package dev.handover.continuity;
 import dev.handover.GroupId;
 import dev.handover.Registration;
 import dev.handover.continuity.internal.action.ActionLedger;
-import dev.handover.continuity.internal.action.Actions;
-import dev.handover.continuity.internal.audit.Book;
-import dev.handover.continuity.internal.audit.DrillLog;
+import dev.handover.continuity.internal.action.ActionRunner;
+import dev.handover.continuity.internal.audit.AuditTrail;
+import dev.handover.continuity.internal.audit.DrillRecords;
 import dev.handover.continuity.internal.audit.EvidenceCsv;
 import dev.handover.continuity.internal.audit.Failover;
-import dev.handover.continuity.internal.audit.Proofs;
+import dev.handover.continuity.internal.audit.ProofTable;
 import dev.handover.continuity.internal.audit.RestoreRecord;
-import dev.handover.continuity.internal.budget.Holds;
+import dev.handover.continuity.internal.budget.BudgetHolds;
 import dev.handover.continuity.internal.clock.ClockComparison;
 import dev.handover.continuity.internal.drill.DrillState;
-import dev.handover.continuity.internal.incident.Notes;
+import dev.handover.continuity.internal.incident.IncidentLog;
 import dev.handover.continuity.internal.profile.ClusterReader;
 import dev.handover.continuity.internal.support.SharedRecord;
 import dev.handover.coordination.ConfigurationStore;
@@ -58,13 +58,13 @@ public final class Continuity {
      * not known.
      */
     interface Records {
-        Book book();
+        AuditTrail trail();
 
-        Optional<Book> knownBook();
+        Optional<AuditTrail> knownTrail();
 
-        Notes notes();
+        IncidentLog incidentLog();
 
-        Optional<Notes> knownNotes();
+        Optional<IncidentLog> knownIncidentLog();
 
         /** Returns the targets that the application promises. */
         Targets targets();
@@ -90,7 +90,7 @@ public final class Continuity {
             return Optional.empty();
         }
 
-        default Actions actions() {
+        default ActionRunner actions() {
             throw new IllegalStateException("actions are run by nodes; register them with Continuity.of(node)");
         }
 
@@ -110,8 +110,8 @@ public final class Continuity {
 
     /** The records of a cluster, read once. */
     private record Read(
-            Book book,
-            Notes notes,
+            AuditTrail trail,
+            IncidentLog incidentLog,
             Optional<String> automaticActionsStopped,
             ActionLedger ledger,
             @Nullable Profiles read)
@@ -125,18 +125,18 @@ public final class Continuity {
         }
 
         @Override
-        public Optional<Book> knownBook() {
-            return Optional.of(book);
+        public Optional<AuditTrail> knownTrail() {
+            return Optional.of(trail);
         }
 
         @Override
-        public Optional<Notes> knownNotes() {
-            return Optional.of(notes);
+        public Optional<IncidentLog> knownIncidentLog() {
+            return Optional.of(incidentLog);
         }
 
         @Override
         public Targets targets() {
-            return notes.targets();
+            return incidentLog.targets();
         }
 
         @Override
@@ -204,18 +204,18 @@ public final class Continuity {
                         .map(DrillState::stop)
                         .map(DrillState.Stop::describe))
                 .thenCombine(
-                        SharedRecord.read(records, Holds.RECORD, Holds.STORED),
+                        SharedRecord.read(records, BudgetHolds.RECORD, BudgetHolds.STORED),
                         (stop, holds) -> stop.or(() -> holds.reason(null, environment.currentTimeMillis())));
-        CompletableFuture<Book> book =
-                SharedRecord.read(records, Book.RECORD, Book.format(environment.currentTimeMillis()));
-        CompletableFuture<Notes> notes = SharedRecord.read(records, Notes.RECORD, Notes.STORED);
+        CompletableFuture<AuditTrail> trail =
+                SharedRecord.read(records, AuditTrail.RECORD, AuditTrail.format(environment.currentTimeMillis()));
+        CompletableFuture<IncidentLog> incidentLog = SharedRecord.read(records, IncidentLog.RECORD, IncidentLog.STORED);
         CompletableFuture<ActionLedger> ledger = SharedRecord.read(records, ActionLedger.RECORD, ActionLedger.STORED);
-        return CompletableFuture.allOf(stopped, book, notes, ledger)
+        return CompletableFuture.allOf(stopped, trail, incidentLog, ledger)
                 .thenApply(all -> new Continuity(
                         environment,
                         new Read(
-                                environment.join(book),
-                                environment.join(notes),
+                                environment.join(trail),
+                                environment.join(incidentLog),
                                 environment.join(stopped),
                                 environment.join(ledger),
                                 profiles)));
@@ -254,7 +254,7 @@ public final class Continuity {
      * @throws IllegalStateException as {@link #proofs()}
      */
     public List<Proof> proofs(Targets other) {
-        return Proofs.table(records.book(), other, environment.now());
+        return ProofTable.table(records.trail(), other, environment.now());
     }
 
     /** Returns the targets that the application promises: those of this node, or of the node that was started last. */
@@ -272,8 +272,8 @@ public final class Continuity {
 
     /** Returns the same as {@link #knownProofs()}, with other targets. */
     public List<Proof> knownProofs(Targets other) {
-        return records.knownBook()
-                .map(found -> Proofs.table(found, other, environment.now()))
+        return records.knownTrail()
+                .map(found -> ProofTable.table(found, other, environment.now()))
                 .orElse(List.of());
     }
 
@@ -311,16 +311,16 @@ public final class Continuity {
      * @throws IllegalStateException as {@link #proofs()}
      */
     public List<Incident> incidents() {
-        return newestFirst(records.notes());
+        return newestFirst(records.incidentLog());
     }
 
     /** Returns the same without waiting; empty where {@link #incidents()} would wait or fail. */
     public List<Incident> knownIncidents() {
-        return records.knownNotes().map(Continuity::newestFirst).orElse(List.of());
+        return records.knownIncidentLog().map(Continuity::newestFirst).orElse(List.of());
     }
 
-    private static List<Incident> newestFirst(Notes notes) {
-        List<Incident> incidents = new ArrayList<>(notes.incidents());
+    private static List<Incident> newestFirst(IncidentLog incidentLog) {
+        List<Incident> incidents = new ArrayList<>(incidentLog.incidents());
         Collections.reverse(incidents);
         return List.copyOf(incidents);
     }
@@ -360,22 +360,22 @@ public final class Continuity {
      * @throws IllegalStateException as {@link #proofs()}
      */
     public List<GroupFigures> groups() {
-        return groups(records.book());
+        return groups(records.trail());
     }
 
     /** Returns the same without waiting; empty where {@link #groups()} would wait or fail. */
     public List<GroupFigures> knownGroups() {
-        return records.knownBook().map(this::groups).orElse(List.of());
+        return records.knownTrail().map(this::groups).orElse(List.of());
     }
 
-    private List<GroupFigures> groups(Book book) {
-        return Figures.groups(book, records.groups(), records::availability, environment.now());
+    private List<GroupFigures> groups(AuditTrail trail) {
+        return Statistics.groups(trail, records.groups(), records::availability, environment.now());
     }
 
     /** Returns the same for one group without waiting; empty where {@link #groups()} would wait or fail. */
     public Optional<GroupFigures> knownGroup(GroupId group) {
-        return records.knownBook()
-                .map(book -> Figures.group(book, group, records.availability(group), environment.now()));
+        return records.knownTrail()
+                .map(trail -> Statistics.group(trail, group, records.availability(group), environment.now()));
     }
 
     /**
@@ -384,13 +384,13 @@ public final class Continuity {
      * @throws IllegalStateException as {@link #proofs()}
      */
     public List<SwitchFigures> switches() {
-        return Figures.switches(records.notes().switches());
+        return Statistics.switches(records.incidentLog().switches());
     }
 
     /** Returns the same without waiting; empty where {@link #switches()} would wait or fail. */
     public List<SwitchFigures> knownSwitches() {
-        return records.knownNotes()
-                .map(notes -> Figures.switches(notes.switches()))
+        return records.knownIncidentLog()
+                .map(incidentLog -> Statistics.switches(incidentLog.switches()))
                 .orElse(List.of());
     }
 
@@ -411,12 +411,12 @@ public final class Continuity {
      * @throws IllegalStateException as {@link #proofs()}
      */
     public List<DrillReport> drillReports() {
-        return DrillLog.reports(records.book());
+        return DrillRecords.reports(records.trail());
     }
 
     /** Returns the same without waiting; empty where {@link #drillReports()} would wait or fail. */
     public List<DrillReport> knownDrillReports() {
-        return records.knownBook().map(DrillLog::reports).orElse(List.of());
+        return records.knownTrail().map(DrillRecords::reports).orElse(List.of());
     }
 
     /**
@@ -521,7 +521,7 @@ public final class Continuity {
      * @throws IllegalStateException as {@link #proofs()}
      */
     public String export() {
-        return records.book().export();
+        return records.trail().export();
     }
 
     /**
@@ -531,7 +531,7 @@ public final class Continuity {
      * @throws IllegalStateException as {@link #proofs()}
      */
     public String exportCsv() {
-        return csv(records.book().export());
+        return csv(records.trail().export());
     }
 
     /**
@@ -555,7 +555,7 @@ public final class Continuity {
      * @throws IllegalStateException as {@link #proofs()}
      */
     public String checkpoint() {
-        return records.book().checkpoint().toString();
+        return records.trail().checkpoint().toString();
     }
 
     /**

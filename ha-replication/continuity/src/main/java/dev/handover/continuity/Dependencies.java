@@ -4,10 +4,10 @@ import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.continuity.Dependency.Kind;
 import dev.handover.continuity.Dependency.State;
+import dev.handover.continuity.internal.dependency.BreakerMonitor;
 import dev.handover.continuity.internal.dependency.DependencyProfile;
 import dev.handover.continuity.internal.dependency.DependencyText;
-import dev.handover.continuity.internal.dependency.OpenBreakers;
-import dev.handover.continuity.internal.dependency.Watched;
+import dev.handover.continuity.internal.dependency.MonitoredDependency;
 import dev.handover.fencing.JdbcFence;
 import dev.handover.guard.EndpointGroup;
 import dev.handover.guard.Guard;
@@ -55,25 +55,25 @@ public final class Dependencies {
             Comparator.comparing(Dependency::kind).thenComparing(Dependency::name);
 
     private final String instance;
-    private final OpenBreakers breakers;
-    private final List<Supplier<List<Watched>>> added = new CopyOnWriteArrayList<>();
+    private final BreakerMonitor breakers;
+    private final List<Supplier<List<MonitoredDependency>>> added = new CopyOnWriteArrayList<>();
     private final List<Dependency> named = new CopyOnWriteArrayList<>();
     private final AtomicReference<List<String>> lost = new AtomicReference<>(List.of());
     private volatile Supplier<List<Dependency>> ofNode = List::of;
 
-    private Dependencies(String instance, OpenBreakers breakers) {
+    private Dependencies(String instance, BreakerMonitor breakers) {
         this.instance = instance;
         this.breakers = breakers;
     }
 
     /** Returns those of a node, which its application adds to. */
-    static Dependencies of(NodeId self, OpenBreakers breakers) {
+    static Dependencies of(NodeId self, BreakerMonitor breakers) {
         return new Dependencies(self.value(), breakers);
     }
 
     /** Returns an empty map for an application without a node. The name is that of the instance in the diagram. */
     public static Dependencies withoutNode(String instance) {
-        return new Dependencies(checked("name", instance), new OpenBreakers((guard, isOpen) -> {}));
+        return new Dependencies(checked("name", instance), new BreakerMonitor((guard, isOpen) -> {}));
     }
 
     /** Sets where the node's logs and its coordination store are found. */
@@ -97,28 +97,29 @@ public final class Dependencies {
 
     /** Adds the service behind a guard. */
     public Registration add(Guard guard, String... stops) {
-        return add(Watched.of(guard, checked(stops)));
+        return add(MonitoredDependency.of(guard, checked(stops)));
     }
 
     /** Adds a service with several endpoints. */
     public Registration add(EndpointGroup<?> group, String... stops) {
-        return add(Watched.of(group, checked(stops)));
+        return add(MonitoredDependency.of(group, checked(stops)));
     }
 
     /** Adds the database behind a fence. */
     public Registration add(JdbcFence fence, String... stops) {
-        return add(Watched.of(fence, checked(stops)));
+        return add(MonitoredDependency.of(fence, checked(stops)));
     }
 
     /** Adds a leadership without a log, such as an election in ZooKeeper. It is never critical. */
     public Registration add(String name, LeadershipSource election, String... stops) {
-        return add(Watched.of(checked("name", name), Objects.requireNonNull(election, "election"), checked(stops)));
+        return add(MonitoredDependency.of(
+                checked("name", name), Objects.requireNonNull(election, "election"), checked(stops)));
     }
 
     /** Adds all guards and groups of endpoints of a registry, including those that are registered later. */
     public Registration add(GuardRegistry registry) {
         Objects.requireNonNull(registry, "registry");
-        return addAll(() -> Watched.in(registry));
+        return addAll(() -> MonitoredDependency.in(registry));
     }
 
     /**
@@ -137,12 +138,12 @@ public final class Dependencies {
         return () -> removeSame(named, entry);
     }
 
-    private Registration add(Watched one) {
-        List<Watched> only = List.of(one);
+    private Registration add(MonitoredDependency one) {
+        List<MonitoredDependency> only = List.of(one);
         return addAll(() -> only);
     }
 
-    private Registration addAll(Supplier<List<Watched>> some) {
+    private Registration addAll(Supplier<List<MonitoredDependency>> some) {
         added.add(some);
         return () -> removeSame(added, some);
     }
@@ -155,14 +156,14 @@ public final class Dependencies {
 
     /** Returns all dependencies in their present state, sorted by kind and name. */
     public List<Dependency> list() {
-        return merged(watched().map(Watched::now));
+        return merged(watched().map(MonitoredDependency::now));
     }
 
     /** Returns what is published, and starts no probe. Other logs are left out, because there may be thousands. */
     private List<Dependency> declared() {
         Set<Dependency> ofApplication = new TreeSet<>(ORDER);
         ofApplication.addAll(named);
-        return merged(watched().map(Watched::declared)).stream()
+        return merged(watched().map(MonitoredDependency::declared)).stream()
                 .filter(one -> one.kind() != Kind.LOG || ofApplication.contains(one))
                 .toList();
     }
@@ -188,7 +189,7 @@ public final class Dependencies {
                 first.kind(), first.name(), first.critical() || other.critical(), first.state(), first.detail(), stops);
     }
 
-    private Stream<Watched> watched() {
+    private Stream<MonitoredDependency> watched() {
         return added.stream().flatMap(some -> some.get().stream());
     }
 
@@ -205,7 +206,7 @@ public final class Dependencies {
         lookAtBreakers();
         List<Dependency> down = watched()
                 .filter(one -> one.kind() != Kind.ELECTION) // has no probe, and is never critical
-                .map(Watched::now)
+                .map(MonitoredDependency::now)
                 .filter(one -> one.critical() && one.state() == State.DOWN)
                 .sorted(ORDER)
                 .toList();

@@ -1,7 +1,7 @@
 package dev.handover.continuity;
 
 import dev.handover.GroupId;
-import dev.handover.continuity.internal.audit.DrillLog;
+import dev.handover.continuity.internal.audit.DrillRecords;
 import dev.handover.continuity.internal.drill.DrillState;
 import dev.handover.continuity.internal.drill.DrillStore;
 import dev.handover.internal.Environment;
@@ -65,7 +65,7 @@ final class DrillSchedule {
         if (!window.contains(now) || isDone(store.state(), now)) {
             return false;
         }
-        Map<GroupId, Long> last = DrillLog.last(store.book());
+        Map<GroupId, Long> last = DrillRecords.last(store.trail());
         List<GroupId> turns = host.groups().stream()
                 .sorted(Comparator.<GroupId, Long>comparing(group -> last.getOrDefault(group, 0L))
                         .thenComparing(Comparator.naturalOrder()))

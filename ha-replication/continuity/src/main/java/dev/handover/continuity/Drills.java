@@ -5,11 +5,11 @@ import dev.handover.Registration;
 import dev.handover.ReplicaClosedException;
 import dev.handover.continuity.internal.action.ActionLedger;
 import dev.handover.continuity.internal.action.ActionStore;
-import dev.handover.continuity.internal.audit.DrillLog;
-import dev.handover.continuity.internal.audit.Link;
+import dev.handover.continuity.internal.audit.AuditRecord;
+import dev.handover.continuity.internal.audit.DrillRecords;
 import dev.handover.continuity.internal.audit.ScopeFields;
 import dev.handover.continuity.internal.drill.DrillChecks;
-import dev.handover.continuity.internal.drill.DrillEnd;
+import dev.handover.continuity.internal.drill.DrillCompletion;
 import dev.handover.continuity.internal.drill.DrillRun;
 import dev.handover.continuity.internal.drill.DrillState;
 import dev.handover.continuity.internal.drill.DrillStore;
@@ -54,7 +54,7 @@ public final class Drills implements AutoCloseable {
     private final List<ManagedThread> threads = new ArrayList<>();
 
     private final DrillChecks checks;
-    private final DrillEnd end;
+    private final DrillCompletion end;
     private final ActionStore actions;
     private final Registration watch;
     private volatile DrillState known = DrillState.NONE;
@@ -82,7 +82,7 @@ public final class Drills implements AutoCloseable {
         store = new DrillStore(environment, records, scope.key());
         checks = new DrillChecks(environment, host, options, own, held);
         actions = new ActionStore(environment, host.node(), records, scope);
-        end = new DrillEnd(environment, host, store, scope);
+        end = new DrillCompletion(environment, host, store, scope);
         watch = store.watch(this::changed);
         if (options.window() != null) {
             new DrillSchedule(environment, this, store, host, options.window()).begin();
@@ -192,7 +192,7 @@ public final class Drills implements AutoCloseable {
                 throw new DrillRefusedException("no drill waits to be acknowledged, and no action");
             }
             Map<String, @Nullable Object> fields = event("drill acknowledged", missed.group());
-            fields.put(DrillLog.NUMBER, missed.number());
+            fields.put(DrillRecords.NUMBER, missed.number());
             record(fields, person, text, "acknowledged " + missed.number());
             store.change(state -> missed.equals(state.missed()) ? state.withMissed(null) : state);
             return null;
@@ -261,14 +261,14 @@ public final class Drills implements AutoCloseable {
     }
 
     private Map<String, @Nullable Object> event(String event, @Nullable GroupId group) {
-        return DrillLog.event(event, group, host.node(), environment.currentTimeMillis());
+        return DrillRecords.event(event, group, host.node(), environment.currentTimeMillis());
     }
 
     private void record(Map<String, @Nullable Object> fields, String by, String note, String id) throws Exception {
-        fields.put(DrillLog.ASKED_BY, by);
+        fields.put(DrillRecords.ASKED_BY, by);
         fields.put("detail", note);
         fields.put(ScopeFields.CLUSTER, scope.cluster());
-        Link link = store.append(id, fields);
+        AuditRecord link = store.append(id, fields);
         LOG.info(
                 "recorded '{}' by {}: {}; checkpoint {}",
                 fields.get("event"),

@@ -3,29 +3,29 @@ package dev.handover.continuity;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.continuity.internal.action.ActionLedger;
-import dev.handover.continuity.internal.action.Actions;
-import dev.handover.continuity.internal.audit.Book;
-import dev.handover.continuity.internal.audit.Evidence;
+import dev.handover.continuity.internal.action.ActionRunner;
+import dev.handover.continuity.internal.audit.AuditRecord;
+import dev.handover.continuity.internal.audit.AuditTrail;
 import dev.handover.continuity.internal.audit.Failover;
 import dev.handover.continuity.internal.audit.Failover.Identity;
+import dev.handover.continuity.internal.audit.FailoverFields;
 import dev.handover.continuity.internal.audit.FailureKinds;
-import dev.handover.continuity.internal.audit.Link;
 import dev.handover.continuity.internal.availability.AvailabilityFile;
-import dev.handover.continuity.internal.availability.CallerReads;
-import dev.handover.continuity.internal.availability.GroupReads;
-import dev.handover.continuity.internal.clock.NodeClocks;
-import dev.handover.continuity.internal.dependency.OpenBreakers;
-import dev.handover.continuity.internal.failover.GroupHistory;
-import dev.handover.continuity.internal.failover.Led;
-import dev.handover.continuity.internal.failover.Peers;
-import dev.handover.continuity.internal.failover.Rebuilds;
-import dev.handover.continuity.internal.failover.Sightings;
-import dev.handover.continuity.internal.failover.StoreOutages;
-import dev.handover.continuity.internal.incident.Incidents;
-import dev.handover.continuity.internal.incident.Notes;
-import dev.handover.continuity.internal.profile.NodeProfiles;
+import dev.handover.continuity.internal.availability.AvailabilityProbe;
+import dev.handover.continuity.internal.availability.ProbeResults;
+import dev.handover.continuity.internal.clock.ClockSkewMonitor;
+import dev.handover.continuity.internal.dependency.BreakerMonitor;
+import dev.handover.continuity.internal.failover.EpochStart;
+import dev.handover.continuity.internal.failover.LeaderHistory;
+import dev.handover.continuity.internal.failover.PeerConnections;
+import dev.handover.continuity.internal.failover.PendingObservations;
+import dev.handover.continuity.internal.failover.RebuildDetector;
+import dev.handover.continuity.internal.failover.StoreOutageDetector;
+import dev.handover.continuity.internal.incident.IncidentLog;
+import dev.handover.continuity.internal.incident.IncidentReporter;
+import dev.handover.continuity.internal.profile.ProfilePublisher;
+import dev.handover.continuity.internal.support.CoalescingTimer;
 import dev.handover.continuity.internal.support.SharedRecord;
-import dev.handover.continuity.internal.support.Soon;
 import dev.handover.coordination.RecordStore;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.TakeOverStep;
@@ -68,26 +68,26 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
 
     private final Environment environment;
     private final NodeId self;
-    private final Map<GroupId, GroupHistory> groups = new ConcurrentHashMap<>();
-    private final Peers peers = new Peers();
+    private final Map<GroupId, LeaderHistory> groups = new ConcurrentHashMap<>();
+    private final PeerConnections peers = new PeerConnections();
     private final Targets targets;
-    private final Rebuilds rebuilds;
-    private final StoreOutages outages;
-    private final Sightings sightings = new Sightings();
-    private final CallerReads reads;
+    private final RebuildDetector rebuilds;
+    private final StoreOutageDetector outages;
+    private final PendingObservations observations = new PendingObservations();
+    private final AvailabilityProbe reads;
     private volatile Function<GroupId, @Nullable CompletableFuture<?>> reader = group -> null;
-    private final Soon look;
-    private final SharedRecord<Book> book;
-    private final Incidents incidents;
+    private final CoalescingTimer look;
+    private final SharedRecord<AuditTrail> trail;
+    private final IncidentReporter incidents;
     private final Budgets budgets;
-    private final NodeClocks clocks;
-    private final NodeProfiles ownProfile;
+    private final ClockSkewMonitor clocks;
+    private final ProfilePublisher ownProfile;
     private final Profiles profiles;
     private final Dependencies dependencies;
-    private volatile Evidence evidence = new Evidence(EvidenceScope.of("default"));
+    private volatile FailoverFields evidence = new FailoverFields(EvidenceScope.of("default"));
     private volatile @Nullable RecordStore records;
     private volatile @Nullable Drills drills;
-    private volatile @Nullable Actions actions;
+    private volatile @Nullable ActionRunner actions;
     private volatile boolean closed;
 
     /**
@@ -98,23 +98,27 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
     public FailoverRecorder(NodeId self, Targets targets, Path directory) {
         environment = Environment.of(directory);
         this.self = self;
-        look = new Soon(environment, this::look);
+        look = new CoalescingTimer(environment, this::look);
         this.targets = targets;
-        reads = new CallerReads(
+        reads = new AvailabilityProbe(
                 environment,
                 this::readThroughLeader,
                 targets.shortest(),
                 new AvailabilityFile(environment, self, directory));
-        rebuilds = new Rebuilds(self, peers);
-        outages = new StoreOutages(self);
-        book = new SharedRecord<>(
-                environment, self, Book.RECORD, Book.format(environment.currentTimeMillis()), () -> look.in(0));
-        incidents = new Incidents(environment, self, targets, peers);
+        rebuilds = new RebuildDetector(self, peers);
+        outages = new StoreOutageDetector(self);
+        trail = new SharedRecord<>(
+                environment,
+                self,
+                AuditTrail.RECORD,
+                AuditTrail.format(environment.currentTimeMillis()),
+                () -> look.schedule(0));
+        incidents = new IncidentReporter(environment, self, targets, peers);
         budgets = new Budgets(environment, self, directory, incidents::budget);
-        clocks = new NodeClocks(environment, self, peers);
-        ownProfile = new NodeProfiles(environment, self);
+        clocks = new ClockSkewMonitor(environment, self, peers);
+        ownProfile = new ProfilePublisher(environment, self);
         profiles = new Profiles(ownProfile);
-        dependencies = Dependencies.of(self, new OpenBreakers(this::breakerChanged));
+        dependencies = Dependencies.of(self, new BreakerMonitor(this::breakerChanged));
         dependencies.publishIn(profiles);
     }
 
@@ -148,7 +152,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
      * Sets the description of this node for its records, and the key that signs them. Call it before {@link #start}.
      */
     public void describe(EvidenceScope scope) {
-        evidence = new Evidence(scope);
+        evidence = new FailoverFields(scope);
     }
 
     /** Sets the clock that this node compares with those of the others. Call it before {@link #start}. */
@@ -161,7 +165,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
     public void start(Supplier<RecordStore> store) {
         try {
             RecordStore found = store.get();
-            book.start(found);
+            trail.start(found);
             incidents.start(found);
             clocks.start(found);
             budgets.shareIn(found);
@@ -182,15 +186,15 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
             Drills own = new Drills(environment, store, evidence.scope(), host, options, budgets::held);
             drills = own;
             budgets.onHold(host::holdBack);
-            Actions.Sources sources = new Actions.Sources(
+            ActionRunner.Sources sources = new ActionRunner.Sources(
                     () -> {
                         dependencies.lookAtBreakers(); // also needed without an operations page
-                        return incidents.notes().known().map(Notes::incidents);
+                        return incidents.incidentLog().known().map(IncidentLog::incidents);
                     },
                     () -> own.knownStop().isPresent(),
                     environment::currentTimeMillis,
                     environment::nanoTime);
-            Actions acting = new Actions(environment, self, store, evidence.scope(), sources);
+            ActionRunner acting = new ActionRunner(environment, self, store, evidence.scope(), sources);
             actions = acting;
             profiles.part("actions", acting::describe);
             profiles.part("budgets", budgets::describe);
@@ -211,7 +215,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         if (running != null) {
             running.close();
         }
-        Actions acting = actions;
+        ActionRunner acting = actions;
         if (acting != null) {
             acting.close();
         }
@@ -220,7 +224,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
     /** Switches the recorder off, for the given reason. */
     public void off(String reason) {
         closed = true;
-        book.off(reason);
+        trail.off(reason);
         incidents.off(reason);
         ownProfile.off(reason);
     }
@@ -244,8 +248,8 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
             readWhatIsWanted(); // the group may be new
             boolean leads = changed.configuration().leader().node().equals(self);
             for (Failover rebuilt : rebuilds.changed(changed, now)) {
-                sightings.add(rebuilt, leads, now);
-                look.in(GroupHistory.OWN_DELAY_NANOS);
+                observations.add(rebuilt, leads, now);
+                look.schedule(LeaderHistory.OWN_DELAY_NANOS);
             }
         } else if (event instanceof HaEvent.PeerConnection connection) {
             if (connection.lost() == null) {
@@ -260,7 +264,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         } else if (event instanceof HaEvent.Coordination coordination) {
             outages.changed(coordination, now);
             readWhatIsWanted();
-            look.in(GroupHistory.OWN_DELAY_NANOS);
+            look.schedule(LeaderHistory.OWN_DELAY_NANOS);
         }
         incidents.happened(event, now);
     }
@@ -288,11 +292,11 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         nodes.forEach(peers::connected);
     }
 
-    private GroupHistory history(GroupId group) {
-        GroupHistory known = groups.get(group);
+    private LeaderHistory history(GroupId group) {
+        LeaderHistory known = groups.get(group);
         if (known == null) {
-            known = new GroupHistory(group, self);
-            GroupHistory other = groups.putIfAbsent(group, known);
+            known = new LeaderHistory(group, self);
+            LeaderHistory other = groups.putIfAbsent(group, known);
             known = other == null ? known : other;
         }
         return known;
@@ -313,8 +317,8 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         }
         String why = new String(reason, StandardCharsets.US_ASCII);
         Identity identity = new Identity(group, epoch, timestamp);
-        history(group).led(new Led(identity, index, knownIndex, why, environment.nanoTime()));
-        look.in(GroupHistory.OWN_DELAY_NANOS);
+        history(group).led(new EpochStart(identity, index, knownIndex, why, environment.nanoTime()));
+        look.schedule(LeaderHistory.OWN_DELAY_NANOS);
     }
 
     /**
@@ -324,7 +328,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
      * @param heardNanos when the last message of the leader arrived, by the monotonic clock
      */
     public void lostAtWork(GroupId group, long heardNanos) {
-        GroupHistory known = groups.get(group);
+        LeaderHistory known = groups.get(group);
         if (known != null) {
             known.lostAtWork(heardNanos);
         }
@@ -342,29 +346,29 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
 
     private void look() {
         Due due = new Due();
-        book.offer(due);
-        look.in(due.againNanos);
+        trail.offer(due);
+        look.schedule(due.againNanos);
     }
 
     /** Collects what has to be recorded now. */
-    private final class Due implements SharedRecord.Change<Book> {
+    private final class Due implements SharedRecord.Change<AuditTrail> {
         private final List<Failover> due = new ArrayList<>();
         /** Nanoseconds until the next thing has to be recorded. */
-        private long againNanos = Soon.NEVER;
+        private long againNanos = CoalescingTimer.NEVER;
 
         @Override
-        public @Nullable Book next(Book now, boolean exists) {
+        public @Nullable AuditTrail next(AuditTrail now, boolean exists) {
             long nowNanos = environment.nanoTime();
-            long wait = outages.collect(reads, nowNanos, sightings);
-            for (GroupHistory history : groups.values()) {
+            long wait = outages.collect(reads, nowNanos, observations);
+            for (LeaderHistory history : groups.values()) {
                 wait = Math.min(wait, history.collect(now, peers, reads, nowNanos, due));
             }
-            wait = Math.min(wait, sightings.collect(now, nowNanos, due));
+            wait = Math.min(wait, observations.collect(now, nowNanos, due));
             if (due.isEmpty() && exists) {
                 againNanos = wait;
                 return null;
             }
-            Book next = now;
+            AuditTrail next = now;
             for (Failover failover : due) {
                 next = next.with(
                         evidence.fields(failover, next), evidence.scope().key());
@@ -373,17 +377,17 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         }
 
         @Override
-        public void stored(Book content) {
+        public void stored(AuditTrail content) {
             tell(content, due);
             endDrill(content, due.size());
         }
     }
 
     /** Ends drills that have ended the process of their node. The node that has recorded the failover does this. */
-    private void endDrill(Book stored, int recorded) {
+    private void endDrill(AuditTrail stored, int recorded) {
         Drills own = drills;
-        List<Link> chain = stored.chain();
-        for (Link link : chain.subList(Math.max(0, chain.size() - recorded), chain.size())) {
+        List<AuditRecord> chain = stored.chain();
+        for (AuditRecord link : chain.subList(Math.max(0, chain.size() - recorded), chain.size())) {
             Failover failover = link.failover();
             if (own != null && failover != null && failover.drill() && failover.failure() != Failure.HAND_OVER) {
                 own.recorded();
@@ -391,9 +395,9 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         }
     }
 
-    private void tell(Book book, List<Failover> recorded) {
+    private void tell(AuditTrail trail, List<Failover> recorded) {
         SignedCheckpoint checkpoint = SignedCheckpoint.of(
-                evidence.scope().cluster(), book.checkpoint(), evidence.scope().key());
+                evidence.scope().cluster(), trail.checkpoint(), evidence.scope().key());
         for (Failover failover : recorded) {
             String measured = failover.measured() == null
                     ? "not measured"
@@ -430,23 +434,23 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
 
     private final class Known implements Continuity.Records {
         @Override
-        public Book book() {
-            return book.get();
+        public AuditTrail trail() {
+            return trail.get();
         }
 
         @Override
-        public Optional<Book> knownBook() {
-            return book.known();
+        public Optional<AuditTrail> knownTrail() {
+            return trail.known();
         }
 
         @Override
-        public Notes notes() {
-            return incidents.notes().get();
+        public IncidentLog incidentLog() {
+            return incidents.incidentLog().get();
         }
 
         @Override
-        public Optional<Notes> knownNotes() {
-            return incidents.notes().known();
+        public Optional<IncidentLog> knownIncidentLog() {
+            return incidents.incidentLog().known();
         }
 
         @Override
@@ -473,7 +477,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         public Drills drills() {
             Drills own = drills;
             if (own == null) {
-                book(); // throws an exception with the reason
+                trail(); // throws an exception with the reason
                 throw new IllegalStateException("[" + self + "] there are no drills: the node is closed");
             }
             return own;
@@ -491,14 +495,14 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         }
 
         @Override
-        public Actions actions() {
+        public ActionRunner actions() {
             drills(); // throws an exception with the reason if there are none
             return Objects.requireNonNull(actions);
         }
 
         @Override
         public ActionLedger ledger() {
-            Actions own = actions;
+            ActionRunner own = actions;
             return own == null ? ActionLedger.NONE : own.known();
         }
 
@@ -509,7 +513,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
 
         @Override
         public Optional<Availability> availability(GroupId group) {
-            GroupReads found = reads.found(group);
+            ProbeResults found = reads.found(group);
             return found == null ? Optional.empty() : found.availability();
         }
 
@@ -527,7 +531,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         closed = true;
         endDrills();
         look.close();
-        book.close();
+        trail.close();
         budgets.close();
         incidents.close();
         clocks.close();

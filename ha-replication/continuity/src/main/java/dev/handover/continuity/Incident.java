@@ -1,6 +1,6 @@
 package dev.handover.continuity;
 
-import dev.handover.continuity.internal.incident.Causes;
+import dev.handover.continuity.internal.incident.RootCauseAnalysis;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -46,6 +46,6 @@ public record Incident(String id, Instant opened, @Nullable Instant closed, List
      * troubles began. There are several if different things went wrong within a minute.
      */
     public List<Clue> causes() {
-        return Causes.of(troubles, clues);
+        return RootCauseAnalysis.of(troubles, clues);
     }
 }

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.handover.NodeId;
 import dev.handover.continuity.ErrorBudget.State;
+import dev.handover.continuity.internal.budget.BudgetHolds;
 import dev.handover.continuity.internal.budget.BurnRates;
-import dev.handover.continuity.internal.budget.Holds;
-import dev.handover.continuity.internal.incident.Notes;
+import dev.handover.continuity.internal.incident.IncidentLog;
 import dev.handover.guard.Guard;
 import dev.handover.internal.Environment;
 import java.io.IOException;
@@ -255,20 +255,22 @@ class ErrorBudgetTest {
     @Test
     void shouldHoldOthersBackUntilTheLineOfADeadNodeExpires() {
         long now = millis.get();
-        Holds holds = Holds.STORED.decode(Holds.STORED.encode(Holds.NONE.with(A, "budget \"x\"\nburns", now)));
+        BudgetHolds holds = BudgetHolds.STORED.decode(
+                BudgetHolds.STORED.encode(BudgetHolds.NONE.with(A, "budget \"x\"\nburns", now)));
         assertThat(holds.reason(null, now + 299_000)).contains("held back by node a, whose budget \"x\"\nburns");
         assertThat(holds.reason(null, now + 300_000)).isEmpty();
         assertThat(holds.reason(null, now - 300_000)).isEmpty();
         assertThat(holds.with(A, "other figures", now + 119_000)).isSameAs(holds);
         assertThat(holds.with(A, "renewed", now + 120_000).reason(null, now + 400_000))
                 .isPresent();
-        assertThat(holds.with(A, null, now + 1)).isEqualTo(Holds.NONE);
+        assertThat(holds.with(A, null, now + 1)).isEqualTo(BudgetHolds.NONE);
     }
 
     @Test
     void shouldStoreTheTarget() {
         Targets targets = Targets.NONE.withAvailability(99.95);
-        assertThat(Notes.decode(Notes.NONE.withTargets(targets).encode()).targets())
+        assertThat(IncidentLog.decode(IncidentLog.NONE.withTargets(targets).encode())
+                        .targets())
                 .isEqualTo(targets);
     }
 }

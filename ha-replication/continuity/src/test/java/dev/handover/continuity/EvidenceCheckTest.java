@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.continuity.internal.audit.Book;
-import dev.handover.continuity.internal.audit.Evidence;
+import dev.handover.continuity.internal.audit.AuditRecord;
+import dev.handover.continuity.internal.audit.AuditTrail;
 import dev.handover.continuity.internal.audit.Failover;
 import dev.handover.continuity.internal.audit.Failover.Measured;
-import dev.handover.continuity.internal.audit.Link;
+import dev.handover.continuity.internal.audit.FailoverFields;
 import dev.handover.evidence.Checkpoint;
 import dev.handover.evidence.HashedRecord;
 import dev.handover.evidence.RecordChain;
@@ -38,11 +38,11 @@ class EvidenceCheckTest {
 
     private final EvidenceKey key = newKey();
     private final List<PublicKey> keys = List.of(key.publicKey());
-    private final Evidence evidence = new Evidence(EvidenceScope.of("shop"));
+    private final FailoverFields evidence = new FailoverFields(EvidenceScope.of("shop"));
 
     @Test
     void shouldTakeNoCheckpointForNoneAndNameWhatIsMissing() {
-        String export = Book.begin(0).with(fields(failover(2, "")), key).export();
+        String export = AuditTrail.begin(0).with(fields(failover(2, "")), key).export();
 
         assertThat(EvidenceCheck.of(export, (String) null, keys)).isEqualTo(EvidenceCheck.of(export, "", keys));
         assertThatThrownBy(() -> EvidenceCheck.of(null, "", keys)).hasMessageContaining("export is null");
@@ -73,15 +73,15 @@ class EvidenceCheckTest {
     }
 
     private Map<String, Object> fields(Failover failover) {
-        return evidence.fields(failover, Book.begin(0));
+        return evidence.fields(failover, AuditTrail.begin(0));
     }
 
-    private Book book(int records, EvidenceKey signer) {
-        Book book = Book.begin(0);
+    private AuditTrail trail(int records, EvidenceKey signer) {
+        AuditTrail trail = AuditTrail.begin(0);
         for (int epoch = 2; epoch < records + 2; epoch++) {
-            book = book.with(fields(failover(epoch, "detail \"" + epoch + "\"")), signer);
+            trail = trail.with(fields(failover(epoch, "detail \"" + epoch + "\"")), signer);
         }
-        return book;
+        return trail;
     }
 
     private static String joined(List<String> lines) {
@@ -94,10 +94,10 @@ class EvidenceCheckTest {
     @Test
     void shouldNameTheFirstRecordOfAThousandEdits() {
         Random random = new Random(SEED);
-        Book book = book(RECORDS, key);
-        String checkpoint = book.checkpoint().toString();
-        List<String> whole = book.export().lines().toList();
-        assertThat(EvidenceCheck.of(book.export(), checkpoint, keys).finding()).isEmpty();
+        AuditTrail trail = trail(RECORDS, key);
+        String checkpoint = trail.checkpoint().toString();
+        List<String> whole = trail.export().lines().toList();
+        assertThat(EvidenceCheck.of(trail.export(), checkpoint, keys).finding()).isEmpty();
 
         for (int edit = 0; edit < 1000; edit++) {
             List<String> lines = new ArrayList<>(whole);
@@ -125,7 +125,7 @@ class EvidenceCheckTest {
             } else if (kind == 4) {
                 changed = joined(lines.subList(0, at));
             } else {
-                String text = book.export();
+                String text = trail.export();
                 int end = joined(lines.subList(0, at)).length()
                         + random.nextInt(lines.get(at).length())
                         + 1;
@@ -146,7 +146,7 @@ class EvidenceCheckTest {
     void shouldNameTheRecordThatWasForgedWithGoodHashes() {
         StringBuilder forged = new StringBuilder();
         String previous = HashedRecord.NO_HASH;
-        for (Link link : book(RECORDS, key).chain()) {
+        for (AuditRecord link : trail(RECORDS, key).chain()) {
             String content = link.line()
                     .substring(0, link.line().lastIndexOf(",\"hash\""))
                     .replace(link.record().previous(), previous)
@@ -159,15 +159,15 @@ class EvidenceCheckTest {
 
         assertThat(check.record()).isEqualTo(7);
         assertThat(check.problem()).contains("signature");
-        assertThat(EvidenceCheck.of(book(RECORDS, null).export(), "", keys).problem())
+        assertThat(EvidenceCheck.of(trail(RECORDS, null).export(), "", keys).problem())
                 .contains("record 1 has no signature");
-        assertThat(EvidenceCheck.of(book(RECORDS, newKey()).export(), "", keys).record())
+        assertThat(EvidenceCheck.of(trail(RECORDS, newKey()).export(), "", keys).record())
                 .isEqualTo(1);
     }
 
     @Test
     void shouldAcceptRecordsOfTheTimeBeforeTheKeyAndNameThoseOfNodesWithoutIt() {
-        Book late = book(3, null).with(fields(failover(20, "")), key).with(fields(failover(21, "")), key);
+        AuditTrail late = trail(3, null).with(fields(failover(20, "")), key).with(fields(failover(21, "")), key);
         EvidenceCheck good = EvidenceCheck.of(late.export(), "", keys);
         assertThat(good.finding()).isEmpty();
         assertThat(good.signedFrom()).isEqualTo(4);
@@ -181,11 +181,11 @@ class EvidenceCheckTest {
     @Test
     void shouldCompareEachCheckpointOfALog() {
         StringBuilder log = new StringBuilder("12:00 INFO started 7:abc\n");
-        Book book = Book.begin(0);
+        AuditTrail trail = AuditTrail.begin(0);
         for (int epoch = 2; epoch < 10; epoch++) {
-            book = book.with(fields(failover(epoch, "")), key);
+            trail = trail.with(fields(failover(epoch, "")), key);
             log.append("12:00 INFO [orders b] recorded failover from a to b; checkpoint ")
-                    .append(SignedCheckpoint.of("shop", book.checkpoint(), key)
+                    .append(SignedCheckpoint.of("shop", trail.checkpoint(), key)
                             .toString()
                             .replace('—', epoch % 2 == 0 ? '?' : '—')) // as a log in ASCII has it
                     .append('\n');
@@ -193,16 +193,16 @@ class EvidenceCheckTest {
         log.append("checkpoint ")
                 .append(SignedCheckpoint.of("other", new Checkpoint(3, "ab".repeat(32)), newKey()))
                 .append('\n');
-        assertThat(EvidenceCheck.of(book.export(), log.toString(), keys).finding())
+        assertThat(EvidenceCheck.of(trail.export(), log.toString(), keys).finding())
                 .isEmpty();
 
-        Book forged = book(4, null);
+        AuditTrail forged = trail(4, null);
         for (int epoch = 6; epoch < 10; epoch++) {
             forged = forged.with(fields(failover(epoch, "")), null);
         }
         assertThat(EvidenceCheck.of(forged.export(), log.toString(), List.of()).record())
                 .isEqualTo(1);
-        String cut = joined(book.export().lines().limit(5).toList());
+        String cut = joined(trail.export().lines().limit(5).toList());
         EvidenceCheck missing = EvidenceCheck.of(cut, log.toString(), keys);
         assertThat(missing.record()).isEqualTo(6);
         assertThat(missing.problem()).contains("record 6 was cut off");
@@ -212,9 +212,9 @@ class EvidenceCheckTest {
                 .hasMessageContaining("no checkpoint in 'no such thing'");
     }
 
-    private static void log(StringBuilder log, Book book, EvidenceKey signer) {
+    private static void log(StringBuilder log, AuditTrail trail, EvidenceKey signer) {
         log.append("recorded …; checkpoint ")
-                .append(SignedCheckpoint.of("shop", book.checkpoint(), signer))
+                .append(SignedCheckpoint.of("shop", trail.checkpoint(), signer))
                 .append('\n');
     }
 
@@ -228,12 +228,12 @@ class EvidenceCheckTest {
     @Test
     void shouldVerifyExportsFromBeforeAndAfterALossOfTheRecords() {
         StringBuilder log = new StringBuilder();
-        Book before = Book.begin(0);
+        AuditTrail before = AuditTrail.begin(0);
         for (int epoch = 2; epoch < 8; epoch++) {
             before = before.with(fields(failover(epoch, "before")), key);
             log(log, before, key);
         }
-        Book after = Book.begin(0);
+        AuditTrail after = AuditTrail.begin(0);
         StringBuilder newer = new StringBuilder();
         for (int epoch = 2; epoch < 12; epoch++) {
             after = after.with(fields(failover(epoch, "after")), key);
@@ -261,12 +261,12 @@ class EvidenceCheckTest {
     @Test
     void shouldFindAForgedChainThatPretendsToHaveBegunAnew() {
         StringBuilder log = new StringBuilder();
-        Book honest = Book.begin(0);
+        AuditTrail honest = AuditTrail.begin(0);
         for (int epoch = 2; epoch < 8; epoch++) {
             honest = honest.with(fields(failover(epoch, "")), null);
             log(log, honest, null);
         }
-        Book forged = Book.begin(0);
+        AuditTrail forged = AuditTrail.begin(0);
         for (int epoch = 2; epoch < 8; epoch++) {
             forged = forged.with(fields(failover(epoch, "forged")), null);
         }
@@ -281,11 +281,11 @@ class EvidenceCheckTest {
 
     @Test
     void shouldKeepTheChainBesideNodesOfAnOlderRelease() {
-        Book book = book(3, null);
-        String chain = book.checkpoint().chain();
+        AuditTrail trail = trail(3, null);
+        String chain = trail.checkpoint().chain();
         assertThat(chain).hasSize(16);
         List<HashedRecord> records = new ArrayList<>();
-        book.chain().forEach(link -> records.add(link.record()));
+        trail.chain().forEach(link -> records.add(link.record()));
         HashedRecord last = records.get(2);
         String content = "{\"number\":4,\"oldest\":1,\"previous\":\"" + last.hash() + "\"";
         String hash = HexFormat.of().formatHex(HashedRecord.sha256(content.getBytes(StandardCharsets.UTF_8)));
@@ -393,9 +393,10 @@ class EvidenceCheckTest {
     @Test
     void shouldKeepHostileTextTextInATable() {
         String hostile = "=HYPERLINK(\"x\")\n;=1+1,\"\t@SUM(A1)";
-        Book book = Book.begin(0).with(fields(failover(2, hostile)), null).with(fields(failover(3, "+1")), key);
+        AuditTrail trail =
+                AuditTrail.begin(0).with(fields(failover(2, hostile)), null).with(fields(failover(3, "+1")), key);
 
-        List<String> rows = Continuity.csv(book.export()).lines().toList();
+        List<String> rows = Continuity.csv(trail.export()).lines().toList();
 
         assertThat(rows).hasSize(3);
         assertThat(rows.get(0))
@@ -410,10 +411,10 @@ class EvidenceCheckTest {
 
     @Test
     void shouldSayWhatAnAuditorAsksFor() {
-        Evidence known = new Evidence(new EvidenceScope(
+        FailoverFields known = new FailoverFields(new EvidenceScope(
                 "shop", EvidenceScope.digest("timeout 5 s"), group -> group.value() + " 4.2", null, Targets.NONE));
 
-        assertThat(known.fields(failover(2, "gone"), Book.begin(0)))
+        assertThat(known.fields(failover(2, "gone"), AuditTrail.begin(0)))
                 .containsEntry("kind", "real")
                 .containsEntry("result", "survived")
                 .containsEntry("cluster", "shop")

@@ -8,7 +8,7 @@ import dev.handover.Registration;
 import dev.handover.continuity.Dependency.Kind;
 import dev.handover.continuity.Dependency.State;
 import dev.handover.continuity.internal.dependency.DependencyProfile;
-import dev.handover.continuity.internal.dependency.Watched;
+import dev.handover.continuity.internal.dependency.MonitoredDependency;
 import dev.handover.guard.EndpointGroup;
 import dev.handover.guard.EndpointGroupBuilder;
 import dev.handover.guard.Guard;
@@ -110,12 +110,13 @@ class DependenciesTest {
         stock().in(before).build();
         stock().guard(guard -> guard.timeLimit(Duration.ofSeconds(2))).in(after).build();
 
-        assertThat(DependencyProfile.risks("a", Watched.in(before).stream()))
+        assertThat(DependencyProfile.risks("a", MonitoredDependency.in(before).stream()))
                 .extracting(Risk::remedy)
                 .satisfiesExactly(
                         group -> assertThat(group).endsWith(".guard(guard -> guard.timeLimit(Duration.ofSeconds(2)))"),
                         guard -> assertThat(guard).contains(" .timeLimit(Duration.ofSeconds(2)),"));
-        assertThat(DependencyProfile.risks("a", Watched.in(after).stream())).isEmpty();
+        assertThat(DependencyProfile.risks("a", MonitoredDependency.in(after).stream()))
+                .isEmpty();
     }
 
     private static EndpointGroupBuilder<String> stock() {

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Tier;
-import dev.handover.continuity.internal.audit.DrillLog;
-import dev.handover.continuity.internal.audit.Evidence;
+import dev.handover.continuity.internal.audit.DrillRecords;
 import dev.handover.continuity.internal.audit.Failover;
 import dev.handover.continuity.internal.audit.Failover.Measured;
+import dev.handover.continuity.internal.audit.FailoverFields;
 import dev.handover.continuity.internal.drill.DrillStore;
 import dev.handover.coordination.InMemoryRecords;
 import dev.handover.coordination.RecordStore;
@@ -101,7 +101,8 @@ class DrillScheduleTest {
                     B);
             return CompletableFuture.supplyAsync(() -> {
                 try {
-                    store.append("failover " + drilled.size(), new Evidence(SCOPE).fields(failover, store.book()));
+                    store.append(
+                            "failover " + drilled.size(), new FailoverFields(SCOPE).fields(failover, store.trail()));
                     return "";
                 } catch (Exception e) {
                     throw new AssertionError(e);
@@ -146,7 +147,7 @@ class DrillScheduleTest {
             assertThat(drilled).as("one each week").hasSize(week + 1);
         }
         assertThat(drilled).containsExactly(BILLING, ORDERS, STOCK, BILLING, ORDERS, STOCK);
-        assertThat(DrillLog.reports(store.book()))
+        assertThat(DrillRecords.reports(store.trail()))
                 .hasSize(6)
                 .allMatch(report -> report.outcome() == DrillReport.Outcome.PASSED);
     }

@@ -11,13 +11,13 @@ import dev.handover.continuity.DrillReport.Outcome;
 import dev.handover.continuity.internal.action.ActionLedger;
 import dev.handover.continuity.internal.action.ActionRun;
 import dev.handover.continuity.internal.action.ActionStore;
-import dev.handover.continuity.internal.audit.Book;
-import dev.handover.continuity.internal.audit.DrillLog;
-import dev.handover.continuity.internal.audit.Evidence;
+import dev.handover.continuity.internal.audit.AuditRecord;
+import dev.handover.continuity.internal.audit.AuditTrail;
+import dev.handover.continuity.internal.audit.DrillRecords;
 import dev.handover.continuity.internal.audit.Failover;
 import dev.handover.continuity.internal.audit.Failover.Measured;
-import dev.handover.continuity.internal.audit.Link;
-import dev.handover.continuity.internal.audit.Proofs;
+import dev.handover.continuity.internal.audit.FailoverFields;
+import dev.handover.continuity.internal.audit.ProofTable;
 import dev.handover.continuity.internal.drill.DrillStore;
 import dev.handover.coordination.InMemoryRecords;
 import dev.handover.coordination.RecordStore;
@@ -108,10 +108,10 @@ class DrillsTest {
         private CompletableFuture<String> fail(Failure failure) {
             return CompletableFuture.supplyAsync(() -> {
                 try {
-                    Book book = store.book();
+                    AuditTrail trail = store.trail();
                     Failover failover = new Failover(
                             failure, false, GROUP, A, B, 5, Instant.ofEpochMilli(2_000_000), measured, "", B);
-                    store.append("failover", new Evidence(SCOPE).fields(failover, book));
+                    store.append("failover", new FailoverFields(SCOPE).fields(failover, trail));
                     return "";
                 } catch (Exception e) {
                     throw new AssertionError(e);
@@ -162,7 +162,7 @@ class DrillsTest {
     }
 
     private Proof handOver() throws Exception {
-        return Proofs.table(store.book(), SCOPE.targets(), Instant.ofEpochMilli(2_000_000))
+        return ProofTable.table(store.trail(), SCOPE.targets(), Instant.ofEpochMilli(2_000_000))
                 .get(0);
     }
 
@@ -181,20 +181,20 @@ class DrillsTest {
         drills(new Host(A)).acknowledge("operator", "the pool was too small").get();
 
         assertThat(Continuity.read(records).get().blockedActions()).isEmpty();
-        assertThat(store.book().export()).contains("actions acknowledged", "the pool was too small");
+        assertThat(store.trail().export()).contains("actions acknowledged", "the pool was too small");
     }
 
     @Test
     void shouldRecordIntentFailoverAndEnd() throws Exception {
         Drills drills = drills(new Host(A));
         assertThat(get(drills.plan(DrillKind.HAND_OVER, GROUP)).refusals()).isEmpty();
-        assertThat(store.book().chain()).as("a dry run changes nothing").isEmpty();
+        assertThat(store.trail().chain()).as("a dry run changes nothing").isEmpty();
 
         DrillReport report = get(drills.run(DrillKind.HAND_OVER, GROUP, "an auditor"));
 
         assertThat(report.outcome()).isEqualTo(Outcome.PASSED);
         assertThat(report.recovery()).isEqualTo(Duration.ofMillis(16));
-        List<Link> chain = store.book().chain();
+        List<AuditRecord> chain = store.trail().chain();
         assertThat(chain).extracting(link -> link.fields().get("kind")).containsExactly("drill", "drill", "drill");
         assertThat(chain.get(0).fields()).containsEntry("event", "drill begun").containsEntry("askedBy", "an auditor");
         assertThat(chain.get(1).fields())
@@ -232,7 +232,7 @@ class DrillsTest {
                 .hasMessageContaining("askedBy");
 
         assertThat(host.moves).hasValue(0);
-        assertThat(store.book().chain()).isEmpty();
+        assertThat(store.trail().chain()).isEmpty();
     }
 
     @Test
@@ -249,7 +249,7 @@ class DrillsTest {
         assertRefused(drills.run(DrillKind.HAND_OVER, GROUP, "x"), "a person has to acknowledge it first");
         get(drills.acknowledge("operator", "the disk was slow; it is replaced until May"));
         assertRefused(drills.acknowledge("operator", "once more"), "no drill waits");
-        assertThat(store.book().chain().get(3).fields())
+        assertThat(store.trail().chain().get(3).fields())
                 .containsEntry("event", "drill acknowledged")
                 .containsEntry("drillNumber", 1L)
                 .containsEntry("detail", "the disk was slow; it is replaced until May");
@@ -285,7 +285,7 @@ class DrillsTest {
         get(drills.allow("operator"));
         get(drills.acknowledge("operator", "it was stopped"));
         assertThat(get(other.status()).obstacles()).isEmpty();
-        assertThat(store.book().chain())
+        assertThat(store.trail().chain())
                 .extracting(link -> String.valueOf(link.fields().get("event")))
                 .containsExactlyInAnyOrder(
                         "drill begun", "drill ended", "drills stopped", "drills allowed", "drill acknowledged");
@@ -307,24 +307,24 @@ class DrillsTest {
         first.close();
         assertThatThrownBy(() -> get(cut)).hasMessageContaining("was closed");
         Await.get(host.fail(Failure.HAND_OVER));
-        assertThat(store.book().chain()).hasSize(2);
+        assertThat(store.trail().chain()).hasSize(2);
         assertThat(handOver().state()).isEqualTo(Proof.State.UNPROVEN);
 
         Drills other = drills(new Host(B));
         assertThatThrownBy(() -> get(other.run(DrillKind.HAND_OVER, GROUP, "x")))
                 .hasMessageContaining("is under way on node a");
-        assertThat(DrillLog.reports(store.book()).get(0).outcome()).isEqualTo(Outcome.UNFINISHED);
+        assertThat(DrillRecords.reports(store.trail()).get(0).outcome()).isEqualTo(Outcome.UNFINISHED);
         drills(new Host(A)); // it is started again
         Await.until("no drill is running", () -> store.state().running() == null);
 
-        assertThat(store.book().chain().get(2).fields())
+        assertThat(store.trail().chain().get(2).fields())
                 .containsEntry("event", "drill ended")
                 .containsEntry("drillNumber", 1L)
                 .containsEntry("result", "interrupted");
         assertThat(get(other.status()).obstacles())
                 .as("nobody has to acknowledge it")
                 .isEmpty();
-        assertThat(DrillLog.reports(store.book()).get(0).outcome()).isEqualTo(Outcome.INTERRUPTED);
+        assertThat(DrillRecords.reports(store.trail()).get(0).outcome()).isEqualTo(Outcome.INTERRUPTED);
         assertThat(handOver().state()).isEqualTo(Proof.State.UNPROVEN);
     }
 
@@ -385,7 +385,7 @@ class DrillsTest {
                 .isTrue();
         assertThat(schedule.look(tuesday.plusSeconds(86_400))).as("once a week").isFalse();
         assertThat(host.moves).hasValue(1);
-        Map<String, ?> begun = store.book().chain().get(0).fields();
+        Map<String, ?> begun = store.trail().chain().get(0).fields();
         assertThat(begun.get("askedBy")).isEqualTo("schedule TUE,WED,THU 10:00-16:00 UTC");
         assertThat(store.state().scheduledMillis())
                 .isEqualTo(tuesday.plusSeconds(60).toEpochMilli());

@@ -4,7 +4,7 @@ import dev.handover.NodeId;
 import dev.handover.continuity.ActionReport;
 import dev.handover.continuity.ActionReport.Outcome;
 import dev.handover.continuity.Trouble;
-import dev.handover.continuity.internal.incident.Troubles;
+import dev.handover.continuity.internal.incident.TroubleTracker;
 import dev.handover.continuity.internal.support.RecordText;
 import dev.handover.evidence.FlatJson;
 import java.time.Instant;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public record ActionRun(String id, ActionReport report, long endedMillis, boolean counts) {
     /** Returns the subject of an action for this trouble. Each guard and budget in an incident gets its own run. */
     static String subject(Trouble trouble) {
-        return Troubles.isNamed(trouble.kind()) ? RecordText.shortened(trouble.subject()) : "";
+        return TroubleTracker.isNamed(trouble.kind()) ? RecordText.shortened(trouble.subject()) : "";
     }
 
     Outcome outcome() {

@@ -2,7 +2,7 @@ package dev.handover.continuity.internal.action;
 
 import dev.handover.NodeId;
 import dev.handover.continuity.EvidenceScope;
-import dev.handover.continuity.internal.audit.DrillLog;
+import dev.handover.continuity.internal.audit.DrillRecords;
 import dev.handover.continuity.internal.audit.ScopeFields;
 import dev.handover.continuity.internal.drill.DrillStore;
 import dev.handover.coordination.RecordStore;
@@ -53,7 +53,7 @@ public final class ActionStore {
     /** Records the end of a run, so that the next one may begin. */
     void end(ActionRun ended) throws IOException, InterruptedException {
         Map<String, @Nullable Object> fields =
-                DrillLog.event("action ended", null, self, environment.currentTimeMillis());
+                DrillRecords.event("action ended", null, self, environment.currentTimeMillis());
         fields.putAll(ended.fields());
         fields.put("kind", "action");
         fields.put(ScopeFields.CLUSTER, scope.cluster());

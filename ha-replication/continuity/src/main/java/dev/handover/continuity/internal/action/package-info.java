@@ -1,5 +1,5 @@
 /**
- * Internal: {@code Actions} runs the application's actions for incidents, by the rules of {@code ActionLedger}. No
+ * Internal: {@code ActionRunner} runs the application's actions for incidents, by the rules of {@code ActionLedger}. No
  * release promises this package.
  */
 @NullMarked

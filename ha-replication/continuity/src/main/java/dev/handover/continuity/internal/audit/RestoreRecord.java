@@ -47,15 +47,17 @@ public final class RestoreRecord {
                     new IOException("the configuration store did not take the record of a restore in " + ATTEMPTS
                             + " attempts; repeat the rehearsal"));
         }
-        return records.read(Book.RECORD).thenCompose(found -> {
-            SharedRecord.Format<Book> format = Book.format(restored.at().toEpochMilli());
-            Book book = found.map(VersionedRecord::content).map(format::decode).orElseGet(format::begin);
-            if (book.failovers().anyMatch(known -> known.covers(restored))) {
+        return records.read(AuditTrail.RECORD).thenCompose(found -> {
+            SharedRecord.Format<AuditTrail> format =
+                    AuditTrail.format(restored.at().toEpochMilli());
+            AuditTrail trail =
+                    found.map(VersionedRecord::content).map(format::decode).orElseGet(format::begin);
+            if (trail.failovers().anyMatch(known -> known.covers(restored))) {
                 // stored by an earlier attempt whose answer was lost
                 return CompletableFuture.<Void>completedFuture(null);
             }
             int version = found.map(VersionedRecord::version).orElse(RecordStore.NOT_EXISTING);
-            return records.compareAndSet(Book.RECORD, version, format.encode(book.with(restored)))
+            return records.compareAndSet(AuditTrail.RECORD, version, format.encode(trail.with(restored)))
                     .thenCompose(outcome -> outcome instanceof RecordOutcome.Applied
                             ? CompletableFuture.<Void>completedFuture(null)
                             : store(records, restored, attempts - 1));

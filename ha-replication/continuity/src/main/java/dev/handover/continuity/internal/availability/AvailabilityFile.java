@@ -99,7 +99,7 @@ public final class AvailabilityFile {
     }
 
     /** Adds the measurement of a group to the lines of the file. */
-    synchronized void measured(GroupId group, GroupReads reads) {
+    synchronized void measured(GroupId group, ProbeResults reads) {
         if (!reads.hasMeasured()) {
             return;
         }
@@ -114,9 +114,9 @@ public final class AvailabilityFile {
     }
 
     /** Saves the file if it is time to, without waiting for the disk. */
-    void saveSometimes(Map<GroupId, GroupReads> groups) {
+    void saveSometimes(Map<GroupId, ProbeResults> groups) {
         long interruptions = groups.values().stream()
-                .mapToLong(GroupReads::interruptedMillis)
+                .mapToLong(ProbeResults::interruptedMillis)
                 .sum();
         synchronized (this) {
             long since = environment.nanoTime() - savedNanos;
@@ -136,7 +136,7 @@ public final class AvailabilityFile {
     }
 
     /** Saves what was measured, if there is anything. Waits at most four seconds for the disk. */
-    void close(Map<GroupId, GroupReads> groups) {
+    void close(Map<GroupId, ProbeResults> groups) {
         groups.forEach(this::measured);
         if (hasLines()) {
             writer.finish(this::write);

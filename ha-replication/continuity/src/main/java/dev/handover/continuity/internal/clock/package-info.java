@@ -1,6 +1,6 @@
 /**
- * Internal: {@code NodeClocks} measures a node's clock against the configuration store's, and {@code ClockComparison}
- * finds the wrong clocks. No release promises this package.
+ * Internal: {@code ClockSkewMonitor} measures a node's clock against the configuration store's, and {@code
+ * ClockComparison} finds the wrong clocks. No release promises this package.
  */
 @NullMarked
 package dev.handover.continuity.internal.clock;

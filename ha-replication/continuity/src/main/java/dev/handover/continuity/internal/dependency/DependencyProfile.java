@@ -53,7 +53,7 @@ public final class DependencyProfile {
         return List.copyOf(all);
     }
 
-    public static List<Risk> risks(String node, Stream<Watched> all) {
+    public static List<Risk> risks(String node, Stream<MonitoredDependency> all) {
         return all.filter(one -> one.critical() && one.unlimited())
                 .map(one -> new Risk(
                         Risk.Kind.GUARD_WITHOUT_TIME_LIMIT,
@@ -65,7 +65,7 @@ public final class DependencyProfile {
                 .toList();
     }
 
-    private static String remedy(Watched one) {
+    private static String remedy(MonitoredDependency one) {
         if (one.kind() == Kind.ENDPOINT_GROUP) {
             return "build the group with .guard(guard -> guard.timeLimit(Duration.ofSeconds(2)))";
         }

@@ -9,10 +9,10 @@ import dev.handover.continuity.DrillRefusedException;
 import dev.handover.continuity.DrillReport;
 import dev.handover.continuity.DrillReport.Outcome;
 import dev.handover.continuity.EvidenceScope;
-import dev.handover.continuity.internal.audit.DrillLog;
-import dev.handover.continuity.internal.audit.DrillLog.Begun;
+import dev.handover.continuity.internal.audit.AuditRecord;
+import dev.handover.continuity.internal.audit.DrillRecords;
+import dev.handover.continuity.internal.audit.DrillRecords.Begun;
 import dev.handover.continuity.internal.audit.Failover;
-import dev.handover.continuity.internal.audit.Link;
 import dev.handover.continuity.internal.audit.ScopeFields;
 import dev.handover.internal.Environment;
 import java.io.IOException;
@@ -48,7 +48,7 @@ public final class DrillRun {
     private final DrillKind kind;
     private final GroupId group;
     private final String askedBy;
-    private final DrillEnd end;
+    private final DrillCompletion end;
     private final @Nullable Duration target;
     /** How long callers' reads may fail. */
     private final Duration limit;
@@ -77,8 +77,8 @@ public final class DrillRun {
         this.kind = kind;
         this.group = group;
         this.askedBy = askedBy;
-        end = new DrillEnd(environment, host, store, scope);
-        target = DrillEnd.target(scope, kind);
+        end = new DrillCompletion(environment, host, store, scope);
+        target = DrillCompletion.target(scope, kind);
         limit = target == null ? checks.options().abortAfter() : target;
     }
 
@@ -115,7 +115,7 @@ public final class DrillRun {
                     ? ended(begun, probe, Outcome.ABORTED, "reads failed before anything was done: " + probe.failure())
                     : act(begun, probe);
             Map<String, @Nullable Object> fields = end.fields(report);
-            fields.put(DrillLog.ASKED_BY, askedBy);
+            fields.put(DrillRecords.ASKED_BY, askedBy);
             fields.put("readMicrosBefore", readMicrosBefore);
             fields.put("readMicrosAfter", report.outcome() == Outcome.ABORTED ? null : probe.steady(limit.toNanos()));
             end.store(id, report, fields);
@@ -128,12 +128,12 @@ public final class DrillRun {
     private Begun begin() throws IOException, InterruptedException {
         Situation before = host.situation(group).orElseThrow();
         Map<String, @Nullable Object> intent =
-                DrillLog.begun(kind, group, host.node(), before, askedBy, environment.currentTimeMillis());
+                DrillRecords.begun(kind, group, host.node(), before, askedBy, environment.currentTimeMillis());
         ScopeFields.add(scope, intent, group);
         try {
-            Link begun = store.append(id, intent);
+            AuditRecord begun = store.append(id, intent);
             end.tell(group, begun, kind.id() + ", asked for by " + askedBy + ", which begins,");
-            return Objects.requireNonNull(DrillLog.begun(begun, begun.fields()));
+            return Objects.requireNonNull(DrillRecords.begun(begun, begun.fields()));
         } catch (IOException e) {
             end.release(id, null);
             throw new IOException("the drill has not begun, because it could not be recorded: " + e.getMessage(), e);
@@ -172,9 +172,9 @@ public final class DrillRun {
         Failover failover = null;
         for (long since = environment.nanoTime(); failover == null && environment.nanoTime() - since < RECORD_NANOS; ) {
             environment.sleep(LOOK_NANOS);
-            failover = DrillLog.failover(store.book(), begun.number());
+            failover = DrillRecords.failover(store.trail(), begun.number());
         }
-        return DrillLog.judged(begun, failover, target, kind == DrillKind.ISOLATE ? null : gap);
+        return DrillRecords.judged(begun, failover, target, kind == DrillKind.ISOLATE ? null : gap);
     }
 
     /** Thrown if the drill was aborted. Its effect was undone where that is possible. */

@@ -2,8 +2,8 @@ package dev.handover.continuity.internal.drill;
 
 import dev.handover.Registration;
 import dev.handover.continuity.EvidenceKey;
-import dev.handover.continuity.internal.audit.Book;
-import dev.handover.continuity.internal.audit.Link;
+import dev.handover.continuity.internal.audit.AuditRecord;
+import dev.handover.continuity.internal.audit.AuditTrail;
 import dev.handover.continuity.internal.support.SharedRecord;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
@@ -130,18 +130,18 @@ public final class DrillStore {
     }
 
     /** Returns the records of failovers and drills. */
-    public Book book() throws IOException, InterruptedException {
-        return book(answer(records.read(Book.RECORD), environment.nanoTime() + PATIENCE_NANOS));
+    public AuditTrail trail() throws IOException, InterruptedException {
+        return trail(answer(records.read(AuditTrail.RECORD), environment.nanoTime() + PATIENCE_NANOS));
     }
 
-    private Book book(Optional<VersionedRecord> found) throws IOException {
+    private AuditTrail trail(Optional<VersionedRecord> found) throws IOException {
         try {
             return found.isEmpty()
-                    ? Book.begin(environment.currentTimeMillis())
-                    : Book.decode(found.get().content());
+                    ? AuditTrail.begin(environment.currentTimeMillis())
+                    : AuditTrail.decode(found.get().content());
         } catch (IllegalArgumentException e) {
             throw new IOException(
-                    "the record '" + Book.RECORD + "' of the configuration store cannot be" + " read: "
+                    "the record '" + AuditTrail.RECORD + "' of the configuration store cannot be" + " read: "
                             + e.getMessage(),
                     e);
         }
@@ -153,21 +153,22 @@ public final class DrillStore {
      * @param id unique id of the record
      * @throws IOException if the store does not answer; the record may have been added
      */
-    public Link append(String id, Map<String, @Nullable Object> content) throws IOException, InterruptedException {
+    public AuditRecord append(String id, Map<String, @Nullable Object> content)
+            throws IOException, InterruptedException {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>(content);
         fields.put(ID, id);
         long deadline = environment.nanoTime() + PATIENCE_NANOS;
         while (true) {
-            Optional<VersionedRecord> found = answer(records.read(Book.RECORD), deadline);
-            Book now = book(found);
-            for (Link link : now.chain()) {
+            Optional<VersionedRecord> found = answer(records.read(AuditTrail.RECORD), deadline);
+            AuditTrail now = trail(found);
+            for (AuditRecord link : now.chain()) {
                 if (link.failover() == null && id.equals(link.fields().get(ID))) {
                     return link; // the record was added, but the answer was lost
                 }
             }
-            Book next = now.with(fields, key);
+            AuditTrail next = now.with(fields, key);
             int version = found.map(VersionedRecord::version).orElse(RecordStore.NOT_EXISTING);
-            RecordOutcome outcome = answer(records.compareAndSet(Book.RECORD, version, next.encode()), deadline);
+            RecordOutcome outcome = answer(records.compareAndSet(AuditTrail.RECORD, version, next.encode()), deadline);
             if (outcome instanceof RecordOutcome.Applied) {
                 return next.chain().get(next.chain().size() - 1);
             }

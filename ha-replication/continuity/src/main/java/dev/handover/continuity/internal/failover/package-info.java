@@ -1,6 +1,7 @@
 /**
- * Internal: turns a node's events into records of failures. {@code GroupHistory} finds changes of the leader, {@code
- * Rebuilds} lost disks, and {@code StoreOutages} outages of the configuration store. No release promises this package.
+ * Internal: turns a node's events into records of failures. {@code LeaderHistory} finds changes of the leader, {@code
+ * RebuildDetector} lost disks, and {@code StoreOutageDetector} outages of the configuration store. No release promises
+ * this package.
  */
 @NullMarked
 package dev.handover.continuity.internal.failover;

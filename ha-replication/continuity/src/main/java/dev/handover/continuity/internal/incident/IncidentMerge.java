@@ -5,7 +5,7 @@ import dev.handover.continuity.Clue;
 import dev.handover.continuity.Incident;
 import dev.handover.continuity.Trouble;
 import dev.handover.continuity.Trouble.Kind;
-import dev.handover.continuity.internal.incident.Troubles.Told;
+import dev.handover.continuity.internal.incident.TroubleTracker.Reportable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -64,10 +64,14 @@ public final class IncidentMerge {
      * @param ended nodes that can no longer report the end of what they have seen, with the time since when
      */
     static List<Incident> merge(
-            List<Incident> known, List<Told> told, Clues noticed, Map<NodeId, Instant> ended, Instant now) {
+            List<Incident> known,
+            List<Reportable> reportable,
+            ClueCollector noticed,
+            Map<NodeId, Instant> ended,
+            Instant now) {
         IncidentMerge merge = new IncidentMerge(known);
         ended.forEach(merge::end);
-        told.forEach(merge::add);
+        reportable.forEach(merge::add);
         merge.all.forEach(incident -> addClues(incident, noticed, now));
         List<Incident> incidents = new ArrayList<>();
         merge.all.forEach(incident -> incidents.add(incident.incident()));
@@ -88,7 +92,8 @@ public final class IncidentMerge {
             Instant to = trouble.to();
             end = to != null && to.isAfter(end) ? to : end;
         }
-        return new Incident(id, sorted.get(0).from(), open ? null : end, sorted, Causes.likeliestFirst(clues, sorted));
+        return new Incident(
+                id, sorted.get(0).from(), open ? null : end, sorted, RootCauseAnalysis.likeliestFirst(clues, sorted));
     }
 
     private void end(NodeId node, Instant at) {
@@ -114,8 +119,8 @@ public final class IncidentMerge {
         return merge.all.stream().map(Growing::incident).toList();
     }
 
-    private void add(Told told) {
-        Trouble trouble = told.trouble();
+    private void add(Reportable reportable) {
+        Trouble trouble = reportable.trouble();
         for (Growing incident : all) {
             for (int i = 0; i < incident.troubles.size(); i++) {
                 if (isSame(incident.troubles.get(i), trouble)) {
@@ -127,7 +132,7 @@ public final class IncidentMerge {
         Growing joined = joined(trouble);
         if (joined != null) {
             joined.troubles.add(trouble);
-        } else if (!told.joinsOnly()) {
+        } else if (!reportable.joinsOnly()) {
             String id = trouble.node() + "-" + trouble.from().toEpochMilli();
             all.add(new Growing(id, List.of(trouble), List.of()));
         }
@@ -182,7 +187,7 @@ public final class IncidentMerge {
         return together;
     }
 
-    private static void addClues(Growing growing, Clues noticed, Instant now) {
+    private static void addClues(Growing growing, ClueCollector noticed, Instant now) {
         Incident incident = growing.incident();
         if (incident.opened().plus(OLD).isBefore(now)) {
             return;
@@ -193,7 +198,7 @@ public final class IncidentMerge {
         long own = growing.clues.stream()
                 .filter(clue -> found.stream().anyMatch(each -> each.node().equals(clue.node())))
                 .count();
-        for (Clue clue : Causes.likeliestFirst(found, incident.troubles())) {
+        for (Clue clue : RootCauseAnalysis.likeliestFirst(found, incident.troubles())) {
             if (own < MAX_CLUES_OF_A_NODE && !growing.clues.contains(clue)) {
                 growing.clues.add(clue);
                 own++;

@@ -1,6 +1,6 @@
 /**
- * Internal: {@code Incidents} merges a node's troubles and clues into the cluster's {@code Notes}, and {@code Causes}
- * finds what led to an incident. No release promises this package.
+ * Internal: {@code IncidentReporter} merges a node's troubles and clues into the cluster's {@code IncidentLog}, and
+ * {@code RootCauseAnalysis} finds what led to an incident. No release promises this package.
  */
 @NullMarked
 package dev.handover.continuity.internal.incident;

@@ -1,6 +1,6 @@
 /**
- * Internal: {@code NodeProfiles} publishes a node's profile in the configuration store, and {@code ClusterView} reads
- * those of the others. No release promises this package.
+ * Internal: {@code ProfilePublisher} publishes a node's profile in the configuration store, and {@code ClusterView}
+ * reads those of the others. No release promises this package.
  */
 @NullMarked
 package dev.handover.continuity.internal.profile;

@@ -64,7 +64,7 @@ final class CopyRisks {
         if (without.isEmpty() || without.size() == replicas.size()) {
             return Optional.empty();
         }
-        String names = RiskWords.named("node", without);
+        String names = RiskText.named("node", without);
         return Optional.of(new Risk(
                 Risk.Kind.ONE_ZONE,
                 Risk.Severity.WARNING,
@@ -98,12 +98,12 @@ final class CopyRisks {
                         .map(profile -> node + " (" + profile.dataDirectory() + " on " + profile.host() + ")")
                         .orElse(node.value()))
                 .toList();
-        String subject = RiskWords.named("group", groups);
+        String subject = RiskText.named("group", groups);
         String remedy = !stopped.isEmpty()
-                ? "start " + RiskWords.named("node", stopped)
+                ? "start " + RiskText.named("node", stopped)
                 : placement.absent().isEmpty()
                         ? "start another node that joins " + subject + ", on another host"
-                        : "bring " + RiskWords.named("node", placement.absent()) + " in sync, which a learner never"
+                        : "bring " + RiskText.named("node", placement.absent()) + " in sync, which a learner never"
                                 + " is. This shows how far it is: " + facts.admin("status --group " + groups.get(0));
         return new Risk(
                 Risk.Kind.ONE_COPY,
@@ -131,7 +131,7 @@ final class CopyRisks {
                 .map(most -> new Risk(
                         Risk.Kind.ONE_HOST,
                         Risk.Severity.CRITICAL,
-                        RiskWords.named("group", groups),
+                        RiskText.named("group", groups),
                         problem(
                                 placement,
                                 most,
@@ -145,13 +145,13 @@ final class CopyRisks {
                 .map(most -> new Risk(
                         Risk.Kind.ONE_ZONE,
                         Risk.Severity.WARNING,
-                        RiskWords.named("group", groups),
+                        RiskText.named("group", groups),
                         problem(placement, most, "in zone " + most.get(0).zone()),
                         remedy(placement, most, "zone") + "; handover.zone names a node's zone"));
     }
 
     private static String problem(Placement placement, List<Profile> most, String where) {
-        return RiskWords.named("node", nodes(most)) + " are " + where + ", and "
+        return RiskText.named("node", nodes(most)) + " are " + where + ", and "
                 + (most.size() == placement.copies().size()
                         ? "no other in-sync replica runs"
                         : "a write is acknowledged when " + placement.quorum() + " replicas have it")
@@ -160,7 +160,7 @@ final class CopyRisks {
 
     private static String remedy(Placement placement, List<Profile> most, String place) {
         List<NodeId> moved = nodes(most).subList(1, most.size());
-        return "move " + RiskWords.named("node", moved) + " to a " + place + " of "
+        return "move " + RiskText.named("node", moved) + " to a " + place + " of "
                 + (moved.size() == 1 ? "its own" : "their own each")
                 + (most.size() < placement.copies().size() ? ", or set handover.spare=0 on all nodes" : "");
     }

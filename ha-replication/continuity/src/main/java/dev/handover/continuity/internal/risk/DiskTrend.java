@@ -24,10 +24,10 @@ public final class DiskTrend {
     private final String directory;
     private final long reserveBytes;
     /** The free space with a negative sign, so that it rises as the disk fills. */
-    private final Floors used = new Floors(Duration.ofHours(1), 8 * DAY);
+    private final WindowedMinimum used = new WindowedMinimum(Duration.ofHours(1), 8 * DAY);
 
-    private final Floors usedLately = new Floors(Duration.ofMinutes(5), 7);
-    private final Floors free = new Floors(Duration.ofHours(1), 2);
+    private final WindowedMinimum usedLately = new WindowedMinimum(Duration.ofMinutes(5), 7);
+    private final WindowedMinimum free = new WindowedMinimum(Duration.ofHours(1), 2);
 
     /** @param reserveBytes free space at which the disk counts as full */
     public DiskTrend(NodeId node, String directory, long reserveBytes) {
@@ -44,7 +44,7 @@ public final class DiskTrend {
         if (freeBytes <= reserveBytes) {
             return Optional.of(risk(
                     Risk.Severity.CRITICAL,
-                    "the disk has less free space than the reserve of " + RiskWords.bytes(reserveBytes)
+                    "the disk has less free space than the reserve of " + RiskText.bytes(reserveBytes)
                             + ". As a leader, the node refuses commands when its log needs another file",
                     "free space"));
         }
@@ -72,10 +72,10 @@ public final class DiskTrend {
     private Risk filling(Growth growth, double room) {
         return risk(
                 growth.hoursFor(room) <= WEEK ? Risk.Severity.CRITICAL : Risk.Severity.WARNING,
-                "the disk is full in " + growth.timeFor(room) + ": " + RiskWords.bytes(room)
-                        + " are left, and it fills by " + RiskWords.bytes(growth.usual() * DAY)
+                "the disk is full in " + growth.timeFor(room) + ": " + RiskText.bytes(room)
+                        + " are left, and it fills by " + RiskText.bytes(growth.usual() * DAY)
                         + " a day. The node then refuses commands or stops",
-                "free " + RiskWords.bytes(growth.fast() * (MONTH + WEEK) - room) + " or more");
+                "free " + RiskText.bytes(growth.fast() * (MONTH + WEEK) - room) + " or more");
     }
 
     /** Returns the difference between the most and the least free space in a past hour; 0 if it is not known. */

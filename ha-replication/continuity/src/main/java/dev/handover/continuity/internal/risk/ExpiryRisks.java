@@ -30,7 +30,7 @@ public final class ExpiryRisks {
                                 : Risk.Severity.WARNING,
                         "node " + node + ", " + expiry.what(),
                         (now.isBefore(expiry.end()) ? "it ends at " : "it has ended at ")
-                                + RiskWords.minute(expiry.end())
+                                + RiskText.minute(expiry.end())
                                 + ". From then on, whatever needs it is refused, such as the new connections of a"
                                 + " restart or a failover",
                         expiry.remedy()))

@@ -50,9 +50,9 @@ record Growth(double slow, double usual, double fast) {
 
     /** Returns the same in words, with the range that the slow and the fast rate give. */
     String timeFor(double room) {
-        String soonest = RiskWords.hours(room / fast);
-        String latest = slow > 0 ? RiskWords.hours(room / slow) : "never";
-        return "about " + RiskWords.hours(hoursFor(room))
+        String soonest = RiskText.hours(room / fast);
+        String latest = slow > 0 ? RiskText.hours(room / slow) : "never";
+        return "about " + RiskText.hours(hoursFor(room))
                 + (soonest.equals(latest) ? "" : " (between " + soonest + " and " + latest + ")");
     }
 }

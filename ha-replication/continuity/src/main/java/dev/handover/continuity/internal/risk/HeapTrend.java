@@ -32,7 +32,7 @@ public final class HeapTrend {
     private final NodeId node;
     private final long pid;
     private final long heapBytes;
-    private final Floors used = new Floors(Duration.ofMinutes(10), 10 * 18);
+    private final WindowedMinimum used = new WindowedMinimum(Duration.ofMinutes(10), 10 * 18);
     /** The use after the last collections, as a ring. */
     private final long[] left = new long[COLLECTIONS];
 
@@ -59,12 +59,12 @@ public final class HeapTrend {
             return Optional.of(leak(
                     Risk.Severity.CRITICAL,
                     "the heap is full: after collections, more than " + Math.round(100 * FULL) + " % of "
-                            + RiskWords.bytes(max) + " are in use"));
+                            + RiskText.bytes(max) + " are in use"));
         } else if (use.bytes() < floor - floor / 4) {
             return Optional.empty(); // memory was released
         }
         double room = Math.max(0, FULL * max - floor);
-        String amount = RiskWords.bytes(floor) + " of " + RiskWords.bytes(max) + " are in use";
+        String amount = RiskText.bytes(floor) + " of " + RiskText.bytes(max) + " are in use";
         return growth(room, floor >= NEARLY_FULL * max)
                 .map(growth -> floor - alive > TOLERANCE * max
                         ? unknown(amount, growth.timeFor(room))

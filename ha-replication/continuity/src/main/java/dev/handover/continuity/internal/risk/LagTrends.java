@@ -23,7 +23,7 @@ public final class LagTrends {
     private record Replica(GroupId group, NodeId node, boolean applying) {}
 
     private final String adminOptions;
-    private Map<Replica, Floors> behind = Map.of();
+    private Map<Replica, WindowedMinimum> behind = Map.of();
 
     public LagTrends(String adminOptions) {
         this.adminOptions = adminOptions;
@@ -31,12 +31,12 @@ public final class LagTrends {
 
     /** Adds the present lags and returns the risks. A replica that is not among them has caught up. */
     public List<Risk> sample(long millis, List<ProfileHost.Lag> lags) {
-        Map<Replica, Floors> next = new HashMap<>();
+        Map<Replica, WindowedMinimum> next = new HashMap<>();
         List<Risk> risks = new ArrayList<>();
         for (ProfileHost.Lag lag : lags) {
             Replica replica = new Replica(lag.group(), lag.replica(), lag.applying());
-            Floors known = behind.get(replica);
-            Floors floors = known == null ? new Floors(PERIOD, RISES + 1) : known;
+            WindowedMinimum known = behind.get(replica);
+            WindowedMinimum floors = known == null ? new WindowedMinimum(PERIOD, RISES + 1) : known;
             next.put(replica, floors);
             floors.add(millis, lag.entries());
             long floor = floors.ago(1).orElse(0);

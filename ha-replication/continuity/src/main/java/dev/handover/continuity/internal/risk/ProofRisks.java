@@ -72,7 +72,7 @@ public final class ProofRisks {
         if (without.isEmpty()) {
             return Optional.empty();
         }
-        String names = RiskWords.named("node", without);
+        String names = RiskText.named("node", without);
         return Optional.of(new Risk(
                 Risk.Kind.NO_ARCHIVE,
                 Risk.Severity.WARNING,
@@ -94,7 +94,7 @@ public final class ProofRisks {
                         Risk.Kind.NO_ARCHIVE,
                         Risk.Severity.WARNING,
                         "archive " + setup.archive() + " of node " + setup.node(),
-                        "archiving fails for " + RiskWords.named("group", problems.keySet())
+                        "archiving fails for " + RiskText.named("group", problems.keySet())
                                 + ", so the newest state cannot be restored",
                         "mend the cause: " + problem));
     }
@@ -117,7 +117,7 @@ public final class ProofRisks {
         return last == null
                 ? what + " never " + done
                 : proof.state() == Proof.State.TOO_OLD
-                        ? what + " last " + done + " at " + RiskWords.minute(last)
+                        ? what + " last " + done + " at " + RiskText.minute(last)
                         : what + " " + done + " without a measurement";
     }
 

@@ -34,7 +34,7 @@ public final class RiskRules {
         if (clocks.problem() == null) {
             return Optional.empty();
         }
-        String nodes = RiskWords.named(
+        String nodes = RiskText.named(
                 "node",
                 clocks.wrong().isEmpty()
                         ? facts.members().keySet()

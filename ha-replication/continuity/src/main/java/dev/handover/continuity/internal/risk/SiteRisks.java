@@ -37,7 +37,7 @@ public final class SiteRisks {
                         Risk.Kind.SITE_BEHIND,
                         Risk.Severity.WARNING,
                         "node " + setup.node(),
-                        "the site that follows has no current copy of " + RiskWords.named("group", lasting.keySet())
+                        "the site that follows has no current copy of " + RiskText.named("group", lasting.keySet())
                                 + ". If the site that leads is lost, so is everything that was not copied",
                         problem + ". This shows the age of the copy: ha-admin site status " + setup.adminOptions()));
     }

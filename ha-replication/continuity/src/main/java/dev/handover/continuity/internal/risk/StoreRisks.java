@@ -82,7 +82,7 @@ final class StoreRisks {
 
     private Optional<Risk> missing() {
         if (voters != null && !voters.missing().isEmpty() && !voters.canLoseAnother()) {
-            String names = RiskWords.named("voter", voters.missing().keySet());
+            String names = RiskText.named("voter", voters.missing().keySet());
             return fragile(
                     Risk.Severity.CRITICAL,
                     "there is no answer from " + names + (voters.canDecide() ? ". If another voter fails, " : ". So ")
@@ -105,7 +105,7 @@ final class StoreRisks {
         }
         return fragile(
                 Risk.Severity.CRITICAL,
-                "it has only " + RiskWords.named(noun(), names(servers)) + ". If "
+                "it has only " + RiskText.named(noun(), names(servers)) + ". If "
                         + (servers.size() == 1 ? "that" : "one of them") + " fails, " + WITHOUT,
                 voters == null
                         ? "run three servers of ZooKeeper on three hosts, and name all in the nodes' connect string"
@@ -143,8 +143,8 @@ final class StoreRisks {
     private Optional<Risk> together(Risk.Severity severity, List<Server> some, String where, String place) {
         return fragile(
                 severity,
-                RiskWords.named(noun(), names(some)) + " are " + where + ". If it fails, " + WITHOUT,
-                "move " + RiskWords.named(noun(), names(some.subList(Math.min(1, some.size() - 1), some.size())))
+                RiskText.named(noun(), names(some)) + " are " + where + ". If it fails, " + WITHOUT,
+                "move " + RiskText.named(noun(), names(some.subList(Math.min(1, some.size() - 1), some.size())))
                         + " so that no " + place + " has more than " + (servers.size() - 1) / 2 + " of the "
                         + servers.size() + " " + noun() + "s");
     }
@@ -166,7 +166,7 @@ final class StoreRisks {
                 Risk.Kind.STORE_SHARES_HOSTS,
                 Risk.Severity.NOTICE,
                 subject,
-                "all " + noun() + "s are on hosts of the replicas of " + RiskWords.named("group", groups)
+                "all " + noun() + "s are on hosts of the replicas of " + RiskText.named("group", groups)
                         + ". One host may fail. After a second one, the last replica stops although it has all data",
                 voters == null
                         ? "move the servers of ZooKeeper to other hosts, or add two on other hosts"

@@ -43,7 +43,7 @@ public final class VersionRisks {
         return Optional.of(new Risk(
                 Risk.Kind.MIXED_VERSIONS,
                 Risk.Severity.WARNING,
-                RiskWords.named(
+                RiskText.named(
                         "node",
                         versions.values().stream()
                                 .flatMap(List::stream)
@@ -51,7 +51,7 @@ public final class VersionRisks {
                                 .toList()),
                 "a failover would change the version that leads: "
                         + versions.entrySet().stream()
-                                .map(version -> version.getKey() + " on " + RiskWords.list(version.getValue()))
+                                .map(version -> version.getKey() + " on " + RiskText.list(version.getValue()))
                                 .collect(Collectors.joining("; ")),
                 "finish the deployment or roll it back: restart the nodes that differ with the version of the others",
                 since.get()));

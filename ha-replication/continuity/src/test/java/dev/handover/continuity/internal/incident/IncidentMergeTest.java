@@ -9,7 +9,7 @@ import dev.handover.continuity.Clue.Cause;
 import dev.handover.continuity.Incident;
 import dev.handover.continuity.Trouble;
 import dev.handover.continuity.Trouble.Kind;
-import dev.handover.continuity.internal.incident.Troubles.Told;
+import dev.handover.continuity.internal.incident.TroubleTracker.Reportable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -24,28 +24,29 @@ class IncidentMergeTest {
     private static final NodeId B = NodeId.of("b");
     private static final NodeId C = NodeId.of("c");
 
-    private static Told told(Kind kind, NodeId node, int fromSecond, @Nullable Integer toSecond) {
+    private static Reportable reportable(Kind kind, NodeId node, int fromSecond, @Nullable Integer toSecond) {
         Instant to = toSecond == null ? null : AT.plusSeconds(toSecond);
-        return new Told(new Trouble(kind, node, "orders", 1, AT.plusSeconds(fromSecond), to, A, "as seen"), false);
+        return new Reportable(
+                new Trouble(kind, node, "orders", 1, AT.plusSeconds(fromSecond), to, A, "as seen"), false);
     }
 
-    private static List<Incident> merge(List<Incident> known, Clues clues, Told... told) {
-        return IncidentMerge.merge(known, List.of(told), clues, Map.of(), AT.plusSeconds(90));
+    private static List<Incident> merge(List<Incident> known, ClueCollector clues, Reportable... reportable) {
+        return IncidentMerge.merge(known, List.of(reportable), clues, Map.of(), AT.plusSeconds(90));
     }
 
-    private static List<Incident> merge(List<Incident> known, Told... told) {
-        return merge(known, new Clues(B), told);
+    private static List<Incident> merge(List<Incident> known, Reportable... reportable) {
+        return merge(known, new ClueCollector(B), reportable);
     }
 
     @Test
     void shouldPutConsequencesIntoOneIncidentThatEndsWithTheLast() {
-        List<Incident> lost = merge(List.of(), told(Kind.LEADER_LOST, B, 0, 1));
+        List<Incident> lost = merge(List.of(), reportable(Kind.LEADER_LOST, B, 0, 1));
         assertThat(lost).singleElement().satisfies(incident -> {
             assertThat(incident.isOpen()).isFalse();
             assertThat(incident.duration(AT)).isEqualTo(Duration.ofSeconds(1));
         });
 
-        List<Incident> both = merge(lost, told(Kind.REDUNDANCY, B, 1, null), told(Kind.BREAKER, C, 2, 3));
+        List<Incident> both = merge(lost, reportable(Kind.REDUNDANCY, B, 1, null), reportable(Kind.BREAKER, C, 2, 3));
         assertThat(both).singleElement().satisfies(incident -> {
             assertThat(incident.id()).isEqualTo(lost.get(0).id());
             assertThat(incident.isOpen()).isTrue();
@@ -54,51 +55,52 @@ class IncidentMergeTest {
                     .containsExactly(Kind.LEADER_LOST, Kind.REDUNDANCY, Kind.BREAKER);
         });
 
-        List<Incident> over = merge(both, told(Kind.REDUNDANCY, B, 1, 50));
+        List<Incident> over = merge(both, reportable(Kind.REDUNDANCY, B, 1, 50));
         assertThat(over).singleElement().satisfies(incident -> assertThat(incident.closed())
                 .isEqualTo(AT.plusSeconds(50)));
-        assertThat(merge(over, told(Kind.REDUNDANCY, B, 1, 50)))
+        assertThat(merge(over, reportable(Kind.REDUNDANCY, B, 1, 50)))
                 .as("told twice")
                 .isEqualTo(over);
     }
 
     @Test
     void shouldBeginAnotherIncidentForWhatHappensAgainOrLater() {
-        List<Incident> first = merge(List.of(), told(Kind.LEADER_LOST, B, 0, 1));
+        List<Incident> first = merge(List.of(), reportable(Kind.LEADER_LOST, B, 0, 1));
 
-        assertThat(merge(first, told(Kind.LEADER_LOST, C, 20, 21)))
+        assertThat(merge(first, reportable(Kind.LEADER_LOST, C, 20, 21)))
                 .as("the same again")
                 .hasSize(2);
-        assertThat(merge(first, told(Kind.DISK_FULL, C, 62, null)))
+        assertThat(merge(first, reportable(Kind.DISK_FULL, C, 62, null)))
                 .as("much later")
                 .hasSize(2);
     }
 
     @Test
     void shouldTakeAFailoverThatWaitsForTheStoreAsItsConsequence() {
-        List<Incident> away = merge(List.of(), told(Kind.STORE, B, 0, null));
+        List<Incident> away = merge(List.of(), reportable(Kind.STORE, B, 0, null));
 
-        assertThat(merge(away, told(Kind.LEADER_LOST, C, 3000, null))).hasSize(1);
-        assertThat(merge(merge(away, told(Kind.STORE, B, 0, 10)), told(Kind.LEADER_LOST, C, 3000, null)))
+        assertThat(merge(away, reportable(Kind.LEADER_LOST, C, 3000, null))).hasSize(1);
+        assertThat(merge(merge(away, reportable(Kind.STORE, B, 0, 10)), reportable(Kind.LEADER_LOST, C, 3000, null)))
                 .hasSize(2);
     }
 
     @Test
     void shouldNotTakeARestartForAnIncidentUnlessSomethingElseIsWrong() {
-        Told brief = new Told(told(Kind.REDUNDANCY, B, 2, null).trouble(), true);
+        Reportable brief =
+                new Reportable(reportable(Kind.REDUNDANCY, B, 2, null).trouble(), true);
 
         assertThat(merge(List.of(), brief)).isEmpty();
-        assertThat(merge(merge(List.of(), told(Kind.LEADER_LOST, B, 0, 1)), brief))
+        assertThat(merge(merge(List.of(), reportable(Kind.LEADER_LOST, B, 0, 1)), brief))
                 .singleElement()
                 .matches(Incident::isOpen);
     }
 
     @Test
     void shouldNotTakeWhatCameLaterForTheCause() {
-        Clues clues = new Clues(B);
+        ClueCollector clues = new ClueCollector(B);
         clues.add(Cause.PAUSE, AT.plusSeconds(3), A, "the new process stood still");
         clues.add(Cause.PROCESS_ENDED, AT, A, "it refused connections");
-        assertThat(merge(List.of(), clues, told(Kind.LEADER_LOST, B, 0, 1))
+        assertThat(merge(List.of(), clues, reportable(Kind.LEADER_LOST, B, 0, 1))
                         .get(0)
                         .clues())
                 .extracting(Clue::cause)
@@ -107,7 +109,8 @@ class IncidentMergeTest {
 
     @Test
     void shouldEndOnlyWhatAnotherNodeKnowsToBeOver() {
-        List<Incident> open = merge(List.of(), told(Kind.LEADER_LOST, A, 0, null), told(Kind.STORE, A, 0, null));
+        List<Incident> open =
+                merge(List.of(), reportable(Kind.LEADER_LOST, A, 0, null), reportable(Kind.STORE, A, 0, null));
         assertThat(IncidentMerge.without(trouble -> trouble.kind() == Kind.LEADER_LOST, open, AT.plusSeconds(7)))
                 .singleElement()
                 .satisfies(incident -> assertThat(incident.troubles())
@@ -118,10 +121,10 @@ class IncidentMergeTest {
 
     @Test
     void shouldEndWhatADeadNodeCannotEnd() {
-        List<Incident> open = merge(List.of(), told(Kind.STORE, A, 0, null), told(Kind.STORE, B, 0, null));
+        List<Incident> open = merge(List.of(), reportable(Kind.STORE, A, 0, null), reportable(Kind.STORE, B, 0, null));
 
-        List<Incident> without =
-                IncidentMerge.merge(open, List.of(), new Clues(C), Map.of(A, AT.plusSeconds(5)), AT.plusSeconds(6));
+        List<Incident> without = IncidentMerge.merge(
+                open, List.of(), new ClueCollector(C), Map.of(A, AT.plusSeconds(5)), AT.plusSeconds(6));
 
         assertThat(without.get(0).troubles())
                 .extracting(Trouble::node, trouble -> trouble.to() == null)
@@ -130,14 +133,14 @@ class IncidentMergeTest {
 
     @Test
     void shouldNameTheLikeliestCauseFirstAndAddWhatOthersHaveSeen() {
-        Clues b = new Clues(B);
+        ClueCollector b = new ClueCollector(B);
         b.add(Cause.DISK, AT.minusSeconds(40), A, "too early to matter");
         b.add(Cause.DISK, AT.minusSeconds(9), C, "the disk of another node");
         b.add(Cause.CONNECTION, AT.minusSeconds(1), A, "the connection with a was lost");
-        Clues a = new Clues(A);
+        ClueCollector a = new ClueCollector(A);
         a.add(Cause.PAUSE, AT.minusSeconds(2), A, "the process of a stood still for 2000 ms");
 
-        List<Incident> seenByB = merge(List.of(), b, told(Kind.LEADER_LOST, B, 0, 1));
+        List<Incident> seenByB = merge(List.of(), b, reportable(Kind.LEADER_LOST, B, 0, 1));
         List<Incident> seenByBoth = merge(seenByB, a);
 
         assertThat(seenByBoth.get(0).clues())
@@ -149,18 +152,19 @@ class IncidentMergeTest {
         assertThat(merge(seenByBoth, a)).as("nothing new").isEqualTo(seenByBoth);
     }
 
-    private static Told told(Kind kind, NodeId node, int fromSecond, @Nullable NodeId about, String detail) {
+    private static Reportable reportable(
+            Kind kind, NodeId node, int fromSecond, @Nullable NodeId about, String detail) {
         Instant from = AT.plusSeconds(fromSecond);
-        return new Told(new Trouble(kind, node, "orders", 1, from, null, about, detail), false);
+        return new Reportable(new Trouble(kind, node, "orders", 1, from, null, about, detail), false);
     }
 
     @Test
     void shouldNameBothCausesOfTwoTroublesThatHaveNothingToDoWithEachOther() {
-        Clues b = new Clues(B);
+        ClueCollector b = new ClueCollector(B);
         b.add(Cause.PROCESS_ENDED, AT.plusSeconds(4), A, "a refused connections");
-        Told store = told(Kind.STORE, B, 0, null, "ZooKeeper does not answer");
-        Told killed = told(Kind.LEADER_LOST, B, 4, A, "a refused connections");
-        Told missing = told(Kind.REDUNDANCY, B, 4, A, "in sync [b], missing [a]");
+        Reportable store = reportable(Kind.STORE, B, 0, null, "ZooKeeper does not answer");
+        Reportable killed = reportable(Kind.LEADER_LOST, B, 4, A, "a refused connections");
+        Reportable missing = reportable(Kind.REDUNDANCY, B, 4, A, "in sync [b], missing [a]");
 
         assertThat(merge(List.of(), b, store, killed, missing)).singleElement().satisfies(incident -> {
             assertThat(incident.causes())
@@ -169,17 +173,22 @@ class IncidentMergeTest {
             assertThat(incident.likeliestCause().map(Clue::evidence)).hasValue("ZooKeeper does not answer");
         });
 
-        Clues full = new Clues(B);
+        ClueCollector full = new ClueCollector(B);
         full.add(Cause.DISK, AT, A, "the disk is nearly full");
         full.add(Cause.PROCESS_ENDED, AT.plusSeconds(4), A, "a refused connections");
-        assertThat(merge(List.of(), full, told(Kind.DISK_FULL, A, 0, A, "the disk is nearly full"), killed)
+        assertThat(merge(List.of(), full, reportable(Kind.DISK_FULL, A, 0, A, "the disk is nearly full"), killed)
                         .get(0)
                         .causes())
                 .extracting(Clue::cause)
                 .containsExactly(Cause.DISK, Cause.PROCESS_ENDED);
 
         b.add(Cause.PROCESS_ENDED, AT.plusSeconds(6), C, "c refused connections");
-        assertThat(merge(List.of(), b, killed, missing, told(Kind.REDUNDANCY, B, 6, C, "in sync [b], missing [a, c]"))
+        assertThat(merge(
+                                List.of(),
+                                b,
+                                killed,
+                                missing,
+                                reportable(Kind.REDUNDANCY, B, 6, C, "in sync [b], missing [a, c]"))
                         .get(0)
                         .causes())
                 .extracting(Clue::about)
@@ -188,20 +197,20 @@ class IncidentMergeTest {
 
     @Test
     void shouldNameOneCauseOfWhatFollowsFromIt() {
-        Clues b = new Clues(B);
+        ClueCollector b = new ClueCollector(B);
         b.add(Cause.CONNECTION, AT, A, "nothing was heard from a");
-        Told cutOff = told(Kind.STORE, A, 1, null, "ZooKeeper does not answer");
+        Reportable cutOff = reportable(Kind.STORE, A, 1, null, "ZooKeeper does not answer");
 
-        assertThat(merge(List.of(), b, told(Kind.LEADER_LOST, B, 0, A, "silent"), cutOff)
+        assertThat(merge(List.of(), b, reportable(Kind.LEADER_LOST, B, 0, A, "silent"), cutOff)
                         .get(0)
                         .causes())
                 .extracting(Clue::cause)
                 .containsExactly(Cause.CONNECTION);
 
-        Clues paused = new Clues(B);
+        ClueCollector paused = new ClueCollector(B);
         paused.add(Cause.CONNECTION, AT, A, "nothing was heard from a");
         paused.add(Cause.PAUSE, AT.minusSeconds(1), A, "the process of a stood still");
-        assertThat(merge(List.of(), paused, told(Kind.LEADER_LOST, B, 0, A, "silent"), cutOff)
+        assertThat(merge(List.of(), paused, reportable(Kind.LEADER_LOST, B, 0, A, "silent"), cutOff)
                         .get(0)
                         .causes())
                 .extracting(Clue::cause)

@@ -165,7 +165,7 @@ class TrendsTest {
 
     @Test
     void shouldBeginAgainWhenTheClockIsSetBack() {
-        Floors floors = new Floors(Duration.ofHours(1), 10);
+        WindowedMinimum floors = new WindowedMinimum(Duration.ofHours(1), 10);
         for (int hour = 100; hour < 105; hour++) {
             floors.add(hour * 3_600_000L, hour);
         }

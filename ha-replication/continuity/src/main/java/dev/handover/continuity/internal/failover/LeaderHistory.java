@@ -1,0 +1,171 @@
+package dev.handover.continuity.internal.failover;
+
+import dev.handover.GroupId;
+import dev.handover.NodeId;
+import dev.handover.continuity.Failure;
+import dev.handover.continuity.internal.audit.AuditTrail;
+import dev.handover.continuity.internal.audit.Failover;
+import dev.handover.continuity.internal.audit.Failover.Identity;
+import dev.handover.continuity.internal.availability.AvailabilityProbe;
+import dev.handover.continuity.internal.availability.ProbeResults;
+import dev.handover.continuity.internal.support.CoalescingTimer;
+import dev.handover.event.HaEvent.TakeOver;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What this node knows about the latest leaders of one group. The group's log shows who led, and this node's own steps
+ * show why the leader changed. Any thread.
+ */
+public final class LeaderHistory {
+
+    /**
+     * Delay before the new leader records a failover. It leaves the processor to the failover, and allows several
+     * groups to be recorded at once.
+     */
+    public static final long OWN_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** Delay after which another node records the failover if the new leader has not done so. */
+    private static final long OTHERS_DELAY_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final int MAX_KEPT = 64;
+
+    /**
+     * The leader in a configuration.
+     *
+     * @param fresh whether this configuration made it the leader
+     */
+    private record LeaderSeen(NodeId node, boolean fresh) {}
+
+    private final GroupId group;
+    private final NodeId self;
+    private final Deque<EpochStart> waiting = new ArrayDeque<>();
+    private final Deque<TakeOver> steps = new ArrayDeque<>();
+    private final NavigableMap<Long, LeaderSeen> leaders = new TreeMap<>();
+    /** When the last message of each leader arrived that was lost while it was sending commands. */
+    private final Deque<Long> lostAtWork = new ArrayDeque<>();
+    /** The leadership before the waiting ones. */
+    private @Nullable EpochStart before;
+
+    public LeaderHistory(GroupId group, NodeId self) {
+        this.group = group;
+        this.self = self;
+    }
+
+    /** Adds a leadership that has begun according to the log. */
+    public synchronized void led(EpochStart led) {
+        waiting.addLast(led);
+        if (waiting.size() > MAX_KEPT) {
+            before = waiting.removeFirst();
+        }
+    }
+
+    /** Adds the leader according to a configuration. */
+    public synchronized void leads(long epoch, NodeId leader, String reason) {
+        leaders.put(epoch, new LeaderSeen(leader, EpochStart.changesLeader(reason)));
+        if (leaders.size() > MAX_KEPT) {
+            leaders.pollFirstEntry();
+        }
+    }
+
+    /** Adds a step of this node towards the leadership. */
+    public synchronized void stepped(TakeOver step) {
+        steps.addLast(step);
+        if (steps.size() > MAX_KEPT) {
+            steps.removeFirst();
+        }
+    }
+
+    /** Adds the time at which the last message of a lost leader arrived. */
+    public synchronized void lostAtWork(long heardNanos) {
+        lostAtWork.addLast(heardNanos);
+        if (lostAtWork.size() > MAX_KEPT) {
+            lostAtWork.removeFirst();
+        }
+    }
+
+    /**
+     * Collects what has to be recorded now, and discards what is already recorded.
+     *
+     * @return nanoseconds until the next call is necessary; {@code CoalescingTimer.NEVER} if nothing waits
+     */
+    public synchronized long collect(
+            AuditTrail trail, PeerConnections peers, AvailabilityProbe reads, long nowNanos, List<Failover> due) {
+        List<Failover> found = new ArrayList<>();
+        int ready = 0;
+        long wait = CoalescingTimer.NEVER;
+        boolean settled = true; // no earlier leadership has to be examined again
+        EpochStart previous = before;
+        List<EpochStart> all = List.copyOf(waiting);
+        for (int i = 0; i < all.size(); i++) {
+            EpochStart led = all.get(i);
+            EpochStart next = i + 1 < all.size() ? all.get(i + 1) : null;
+            FailoverTimeline seen =
+                    new FailoverTimeline(led, List.copyOf(steps), previous == null ? null : previous.seenNanos());
+            NodeId to = seen.isOwn() ? self : leader(led, next);
+            NodeId from = led.from() != null ? led.from() : previous == null ? null : leader(previous, led);
+            boolean open = to == null && next == null;
+            NodeId after = to == null && next != null ? next.from() : to; // a restarted leader may lead again
+            if (from != null && !from.equals(after) && !led.isSiteSwitch() && trail.lacks(led.identity())) {
+                settled = false;
+                long delay = seen.isOwn() ? OWN_DELAY_NANOS : OTHERS_DELAY_NANOS;
+                long left = delay - (nowNanos - led.seenNanos());
+                if (!open) {
+                    found.add(failover(led, seen, from, to, peers, reads.found(group)));
+                    ready = left <= 0 ? found.size() : ready; // earlier ones are recorded with this one
+                }
+                wait = left > 0 ? Math.min(wait, left) : wait;
+            } else if (settled && next != null) {
+                before = led;
+                waiting.removeFirst();
+            }
+            previous = led;
+        }
+        due.addAll(found.subList(0, ready));
+        return wait;
+    }
+
+    private Failover failover(
+            EpochStart led,
+            FailoverTimeline seen,
+            NodeId from,
+            @Nullable NodeId to,
+            PeerConnections peers,
+            @Nullable ProbeResults reads) {
+        Identity identity = led.identity();
+        return new Failover(
+                led.isSiteLost() ? Failure.SITE_LOST : seen.failure(),
+                false,
+                group,
+                from,
+                to,
+                identity.epoch(),
+                Instant.ofEpochMilli(identity.atMillis()),
+                led.isSiteLost() ? null : seen.measured(from, peers, List.copyOf(lostAtWork), reads),
+                led.isSiteLost() ? led.reason() : seen.detail(), // the reason has the most that was lost
+                self);
+    }
+
+    /**
+     * Returns who led at that time, according to a configuration of that time or the leadership that followed
+     * immediately.
+     */
+    private @Nullable NodeId leader(EpochStart led, @Nullable EpochStart next) {
+        long epoch = led.identity().epoch();
+        Map.Entry<Long, LeaderSeen> known = leaders.ceilingEntry(epoch);
+        if (known != null
+                && (next == null || known.getKey() < next.identity().epoch())
+                && (known.getKey() == epoch || !known.getValue().fresh())) {
+            return known.getValue().node();
+        }
+        boolean atOnce = next != null && next.identity().epoch() == epoch + 1;
+        return next != null && atOnce ? next.from() : null;
+    }
+}
