@@ -1,7 +1,8 @@
 package dev.handover.event;
 
 import dev.handover.Registration;
-import dev.handover.io.SystemExit;
+import dev.handover.internal.Environment;
+import dev.handover.internal.ManagedThread;
 import dev.handover.logging.Loggers;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +12,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -27,7 +27,7 @@ public final class EventBus implements AutoCloseable {
     private static final Logger LOG = Loggers.of(EventBus.class);
     private static final int CAPACITY = 8192;
     private static final long CLOSE_TIMEOUT_MILLIS = 2000;
-    private static final long EXIT_CHECK_MILLIS = 50;
+    private static final long EXIT_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long LONG_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long NO_MEMORY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int CHECKS = 2;
@@ -41,7 +41,8 @@ public final class EventBus implements AutoCloseable {
     private final List<Consumer<? super HaEvent>> listeners = new CopyOnWriteArrayList<>();
     private final List<Callers> contexts = new CopyOnWriteArrayList<>();
     private final AtomicLong dropped = new AtomicLong();
-    private final Thread thread;
+    private final Environment environment;
+    private final ManagedThread thread;
     private volatile boolean closed;
     /** Start time of the current listener call; 0 between two calls. */
     private volatile long calledNanos;
@@ -52,8 +53,13 @@ public final class EventBus implements AutoCloseable {
 
     /** Creates a bus and starts its thread. */
     public EventBus(String name) {
-        thread = new Thread(this::run, name + "-events");
-        thread.setDaemon(true);
+        this(name, Environment.SYSTEM);
+    }
+
+    /** Creates a bus with a thread of this environment. For the modules of Handover. */
+    public EventBus(String name, Environment environment) {
+        this.environment = environment;
+        thread = environment.newLoop(name + "-events", this::turn);
         thread.start();
     }
 
@@ -161,7 +167,12 @@ public final class EventBus implements AutoCloseable {
      * an event. Has no effect after {@link #close}.
      */
     public void execute(Runnable task) {
-        if (!closed && !queue.offer(task) && dropped.getAndIncrement() == 0) {
+        if (closed) {
+            return;
+        }
+        if (queue.offer(task)) {
+            thread.wake();
+        } else if (dropped.getAndIncrement() == 0) {
             LOG.warn("Event listeners are {} events behind; events are dropped until they catch up", CAPACITY);
         }
     }
@@ -177,7 +188,7 @@ public final class EventBus implements AutoCloseable {
 
     /** Returns whether the calling thread is the event thread. */
     public boolean isOwnThread() {
-        return Thread.currentThread() == thread;
+        return thread.isCurrent();
     }
 
     /**
@@ -186,7 +197,7 @@ public final class EventBus implements AutoCloseable {
      */
     public void checkListeners() {
         long called = calledNanos;
-        long nanos = System.nanoTime() - called;
+        long nanos = environment.nanoTime() - called;
         synchronized (listeners) {
             if (called != checkedNanos) {
                 checkedNanos = called;
@@ -196,11 +207,11 @@ public final class EventBus implements AutoCloseable {
                 return; // several checks: the process may just have been paused
             }
         }
-        Throwable stack = new Throwable("the stack of thread " + thread.getName());
-        stack.setStackTrace(thread.getStackTrace());
+        Throwable stack = new Throwable("the stack of thread " + thread.name());
+        stack.setStackTrace(thread.stackTrace());
         LOG.warn(
                 "A listener on thread {} has been at work for {} ms. Later events wait for it. Move long work and waiting to an executor of your own",
-                thread.getName(),
+                thread.name(),
                 TimeUnit.NANOSECONDS.toMillis(nanos),
                 stack);
     }
@@ -214,16 +225,17 @@ public final class EventBus implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        if (Thread.currentThread() == thread) {
+        thread.wake();
+        if (thread.isCurrent()) {
             return;
         }
         try {
-            long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_TIMEOUT_MILLIS);
-            while (thread.isAlive() && end - System.nanoTime() > 0) {
-                if (SystemExit.isCalledBy(thread)) {
+            long end = environment.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_TIMEOUT_MILLIS);
+            while (thread.isAlive() && end - environment.nanoTime() > 0) {
+                if (thread.isInSystemExit()) {
                     return; // a listener waits in System.exit for the shutdown hooks, and one of them waits here
                 }
-                thread.join(EXIT_CHECK_MILLIS);
+                thread.join(EXIT_CHECK_NANOS);
             }
             if (thread.isAlive()) {
                 thread.interrupt();
@@ -237,32 +249,31 @@ public final class EventBus implements AutoCloseable {
 
     @Override
     public String toString() {
-        return "EventBus[" + thread.getName() + ", " + listeners.size() + " listeners, " + dropped() + " dropped"
+        return "EventBus[" + thread.name() + ", " + listeners.size() + " listeners, " + dropped() + " dropped"
                 + (closed ? ", closed" : "") + "]";
     }
 
-    private void run() {
-        while (true) {
-            try {
-                Runnable task = queue.poll(closed ? 0 : 100, TimeUnit.MILLISECONDS);
-                if (task != null) {
-                    call(task, "task");
-                } else if (closed) {
-                    return;
-                }
-            } catch (InterruptedException e) {
-                if (closed) { // close() interrupts this thread after its timeout
-                    return;
-                }
-            } catch (OutOfMemoryError e) { // thrown by the queue: listeners are called again when there is memory
-                LockSupport.parkNanos(this, NO_MEMORY_NANOS);
+    private long turn() {
+        if (Thread.interrupted() && closed) { // close() interrupts this thread after its timeout
+            return ManagedThread.END;
+        }
+        try {
+            Runnable task = queue.poll();
+            if (task != null) {
+                call(task, "task");
+                return 0;
+            } else if (!closed) {
+                return Environment.FOREVER;
             }
+            return queue.isEmpty() ? ManagedThread.END : 0;
+        } catch (OutOfMemoryError e) { // thrown by the queue: listeners are called again when there is memory
+            return NO_MEMORY_NANOS;
         }
     }
 
     /** Runs one listener. Neither what it throws nor an interrupt that it leaves reaches the next one. */
     private void call(Runnable listener, Object about) {
-        calledNanos = System.nanoTime() | 1; // never 0
+        calledNanos = environment.nanoTime() | 1; // never 0
         try {
             listener.run();
         } catch (Throwable e) {

@@ -1,5 +1,6 @@
 package dev.handover.leadership;
 
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -12,19 +13,22 @@ final class HandOverPolicy {
     private static final long LONGEST_REST_NANOS = Duration.ofHours(1).toNanos();
     private static final int LONGEST_REASON = 200;
 
+    private final Environment environment;
     private final int limit;
     private int failures;
     private boolean asked;
     private long restNanos = FIRST_REST_NANOS;
-    private long notBeforeNanos = System.nanoTime();
+    private long notBeforeNanos;
 
     /** Creates a policy that offers the leadership after this number of failures in a row; 0 for never. */
-    HandOverPolicy(int limit) {
+    HandOverPolicy(Environment environment, int limit) {
         if (limit < 0) {
             throw new IllegalArgumentException(
                     "failures before a hand-over " + limit + " is below zero; give 0 for never, or a number such as 5");
         }
+        this.environment = environment;
         this.limit = limit;
+        notBeforeNanos = environment.nanoTime();
     }
 
     synchronized void succeeded() {
@@ -38,7 +42,7 @@ final class HandOverPolicy {
         boolean first;
         synchronized (this) {
             failures++;
-            if (limit == 0 || failures < limit || asked || System.nanoTime() - notBeforeNanos < 0) {
+            if (limit == 0 || failures < limit || asked || environment.nanoTime() - notBeforeNanos < 0) {
                 return;
             }
             asked = true;
@@ -69,7 +73,7 @@ final class HandOverPolicy {
         asked = false;
         if (handedOver) {
             failures = 0;
-            notBeforeNanos = System.nanoTime() + restNanos;
+            notBeforeNanos = environment.nanoTime() + restNanos;
             restNanos = Math.min(2 * restNanos, LONGEST_REST_NANOS);
         }
     }

@@ -1,13 +1,12 @@
 package dev.handover.leadership;
 
 import dev.handover.Registration;
-import dev.handover.io.SystemExit;
+import dev.handover.internal.Environment;
+import dev.handover.internal.ManagedThread;
 import dev.handover.logging.Loggers;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -37,14 +36,14 @@ public final class LeaderTaskRunner implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
     private static final long EXIT_CHECK_NANOS = Duration.ofMillis(50).toNanos();
 
+    private final Environment environment;
     private final String name;
     private final LeadershipSource source;
     private final LeaderTask task;
     private final HandOverPolicy handOvers;
-    private final Thread thread;
+    private final ManagedThread thread;
     private final Registration registration;
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
+    private final Object lock = new Object();
     private Leadership.@Nullable Leading wanted;
     private long finishedEpoch;
     private boolean running;
@@ -69,12 +68,12 @@ public final class LeaderTaskRunner implements AutoCloseable {
      *     candidate; 0 for never
      */
     public LeaderTaskRunner(String name, LeadershipSource source, LeaderTask task, int failuresBeforeHandOver) {
+        environment = Environment.ofHolder(source);
         this.name = name;
         this.source = source;
         this.task = task;
-        handOvers = new HandOverPolicy(failuresBeforeHandOver);
-        thread = new Thread(this::loop, name);
-        thread.setDaemon(true);
+        handOvers = new HandOverPolicy(environment, failuresBeforeHandOver);
+        thread = environment.newThread(name, this::loop);
         thread.start();
         registration = source.listen(this::know);
     }
@@ -83,14 +82,11 @@ public final class LeaderTaskRunner implements AutoCloseable {
      * Receives what the source reports. Another epoch than before, or the end of the leadership, interrupts the task.
      */
     private void know(Leadership leadership) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             Leadership.Leading next = leadership instanceof Leadership.Leading leading ? leading : null;
             if (!closed) {
                 want(next);
             }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -102,20 +98,20 @@ public final class LeaderTaskRunner implements AutoCloseable {
         wanted = next;
         if (running) {
             interrupted = true;
-            interruptedNanos = System.nanoTime();
+            interruptedNanos = environment.nanoTime();
             thread.interrupt();
         }
-        changed.signalAll();
+        environment.wakeAll(lock);
     }
 
     /** Returns whether the task itself is calling, because it cannot wait for its own end. */
     private boolean isTaskThread() {
-        return Thread.currentThread() == thread;
+        return thread.isCurrent();
     }
 
     /** Returns whether the task may still be working. */
     private boolean isAtWork() {
-        return running && !SystemExit.isCalledBy(thread);
+        return running && !thread.isInSystemExit();
     }
 
     /**
@@ -126,20 +122,18 @@ public final class LeaderTaskRunner implements AutoCloseable {
      * @return whether the task has ended in time, or has called {@link System#exit}
      */
     public boolean stopAndAwait(Duration timeout) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             want(null);
             long left = TimeUnit.NANOSECONDS.convert(timeout);
             while (isAtWork() && left > 0 && !isTaskThread()) {
-                long slice = Math.min(left, EXIT_CHECK_NANOS);
-                left -= slice - changed.awaitNanos(slice);
+                try {
+                    left -= await(Math.min(left, EXIT_CHECK_NANOS));
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                    return false;
+                }
             }
             return !isAtWork();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -151,15 +145,14 @@ public final class LeaderTaskRunner implements AutoCloseable {
     public void close() {
         registration.close();
         boolean callerInterrupted = Thread.interrupted();
-        lock.lock();
-        try {
+        synchronized (lock) {
             closed = true;
             want(null);
-            changed.signalAll();
+            environment.wakeAll(lock);
             long end = interruptedNanos + CLOSE_TIMEOUT.toNanos();
-            while (isAtWork() && !isTaskThread() && end - System.nanoTime() > 0) {
+            while (isAtWork() && !isTaskThread() && end - environment.nanoTime() > 0) {
                 try {
-                    changed.awaitNanos(Math.min(end - System.nanoTime(), EXIT_CHECK_NANOS));
+                    await(Math.min(end - environment.nanoTime(), EXIT_CHECK_NANOS));
                 } catch (InterruptedException e) {
                     callerInterrupted = true;
                 }
@@ -167,24 +160,19 @@ public final class LeaderTaskRunner implements AutoCloseable {
             if (isAtWork() && !isTaskThread()) {
                 LOG.warn("{}: the task has not returned within 10 s of its interrupt", name);
             }
-        } finally {
-            lock.unlock();
-            if (callerInterrupted) {
-                Thread.currentThread().interrupt();
-            }
+        }
+        if (callerInterrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 
     @Override
     public String toString() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             Leadership.Leading leading = wanted;
             return "LeaderTaskRunner[" + name + ", "
                     + (running ? "at work" : closed ? "closed" : "idle")
                     + (leading == null ? "" : " in epoch " + leading.epoch()) + "]";
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -192,9 +180,9 @@ public final class LeaderTaskRunner implements AutoCloseable {
         long pause = FIRST_PAUSE_NANOS;
         long pausedEpoch = 0;
         for (Leadership.Leading leading = next(); leading != null; leading = next()) {
-            long begun = System.nanoTime();
+            long begun = environment.nanoTime();
             Run run = run(leading);
-            boolean lasted = System.nanoTime() - begun > LONGEST_PAUSE_NANOS;
+            boolean lasted = environment.nanoTime() - begun > LONGEST_PAUSE_NANOS;
             if (leading.epoch() != pausedEpoch || lasted) {
                 pausedEpoch = leading.epoch();
                 pause = FIRST_PAUSE_NANOS;
@@ -222,8 +210,7 @@ public final class LeaderTaskRunner implements AutoCloseable {
 
     /** Waits for a leadership in which the task still has to run; null after close. */
     private Leadership.@Nullable Leading next() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             while (!closed) {
                 Leadership.Leading next = wanted;
                 if (next != null && next.epoch() != finishedEpoch) {
@@ -232,11 +219,13 @@ public final class LeaderTaskRunner implements AutoCloseable {
                     running = true;
                     return next;
                 }
-                changed.awaitUninterruptibly();
+                try {
+                    await(Environment.FOREVER);
+                } catch (InterruptedException e) {
+                    LOG.trace("{}: an interrupt is over", name, e);
+                }
             }
             return null;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -249,17 +238,14 @@ public final class LeaderTaskRunner implements AutoCloseable {
         }
         boolean valid = isInterrupted() || isValid(leading);
         boolean ended;
-        lock.lock();
-        try {
+        synchronized (lock) {
             running = false;
             ended = interrupted || !valid;
             forgetInterrupt();
             if (thrown == null && !ended) {
                 finishedEpoch = leading.epoch();
             }
-            changed.signalAll();
-        } finally {
-            lock.unlock();
+            environment.wakeAll(lock);
         }
         if (thrown != null) {
             report(leading, ended, thrown);
@@ -268,11 +254,8 @@ public final class LeaderTaskRunner implements AutoCloseable {
     }
 
     private boolean isInterrupted() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return interrupted;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -319,16 +302,22 @@ public final class LeaderTaskRunner implements AutoCloseable {
     }
 
     private void pause(Leadership.Leading leading, long nanos) {
-        lock.lock();
-        try {
-            long left = nanos;
-            while (!closed && leading.equals(wanted) && left > 0) {
-                left = changed.awaitNanos(left);
+        synchronized (lock) {
+            try {
+                long left = nanos;
+                while (!closed && leading.equals(wanted) && left > 0) {
+                    left -= await(left);
+                }
+            } catch (InterruptedException e) {
+                LOG.debug("{}: interrupted while it waits; it looks again at who leads", name, e);
             }
-        } catch (InterruptedException e) {
-            LOG.debug("{}: interrupted while it waits; it looks again at who leads", name, e);
-        } finally {
-            lock.unlock();
         }
+    }
+
+    /** Releases the lock until there is a change, for at most this time. Returns how long it has waited. */
+    private long await(long nanos) throws InterruptedException {
+        long begun = environment.nanoTime();
+        environment.waitOn(lock, nanos);
+        return environment.nanoTime() - begun;
     }
 }

@@ -8,6 +8,8 @@ import dev.handover.coordination.Member;
 import dev.handover.coordination.MemberAttributes;
 import dev.handover.coordination.VoterStatus;
 import dev.handover.event.HaEvent;
+import dev.handover.internal.Environment;
+import dev.handover.internal.ManagedThread;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Gives drills access to a node: its state, and the failures that they cause. Any thread. */
 final class DrilledNode implements DrillHost, Consumer<HaEvent> {
@@ -28,13 +31,14 @@ final class DrilledNode implements DrillHost, Consumer<HaEvent> {
     private static final int KILLED = 137;
 
     /** Longest wait for the transport before the process ends. */
-    private static final long DISCONNECT_MILLIS = 1000;
+    private static final long DISCONNECT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long MAX_LAG = 1000;
     /** A failover takes the failure time-out and some milliseconds. The rest is for slow disks and busy machines. */
     private static final int FAILOVER_TIMEOUTS = 6;
 
     private final HaNode node;
+    private final Environment environment;
     private final Duration settle;
     private final Runnable exit;
     private final Map<GroupId, InSync> groups = new ConcurrentHashMap<>();
@@ -43,15 +47,21 @@ final class DrilledNode implements DrillHost, Consumer<HaEvent> {
     /** The in-sync nodes of a group, and when the set last changed. */
     private record InSync(Set<NodeId> nodes, long sinceNanos) {}
 
-    /** @param exit ends the process */
-    DrilledNode(HaNode node, Duration settle, Runnable exit) {
+    /** @param exit replaces the end of the process */
+    DrilledNode(HaNode node, Duration settle, @Nullable Runnable exit) {
         this.node = node;
         this.settle = settle;
-        this.exit = exit;
+        environment = node.runtime().environment();
+        this.exit = exit == null ? this::kill : exit;
     }
 
-    static void kill() {
-        Runtime.getRuntime().halt(KILLED);
+    /** Ends the process. Simulated processes share a JVM, so only the node ends there. */
+    private void kill() {
+        if (environment == Environment.SYSTEM) {
+            Runtime.getRuntime().halt(KILLED);
+        } else {
+            environment.newThread("handover-drill-crash", node::crash).start();
+        }
     }
 
     @Override
@@ -61,8 +71,9 @@ final class DrilledNode implements DrillHost, Consumer<HaEvent> {
             changed.configuration().inSync().forEach(replica -> nodes.add(replica.node()));
             groups.compute(
                     event.group(),
-                    (group, known) ->
-                            known != null && known.nodes.equals(nodes) ? known : new InSync(nodes, System.nanoTime()));
+                    (group, known) -> known != null && known.nodes.equals(nodes)
+                            ? known
+                            : new InSync(nodes, environment.nanoTime()));
         } else if (event instanceof HaEvent.ColourSwitch change) {
             switches.put(change.service(), change.step());
         }
@@ -120,7 +131,7 @@ final class DrilledNode implements DrillHost, Consumer<HaEvent> {
     private List<String> changes(GroupId group, List<Member> members) {
         List<String> changes = new ArrayList<>();
         InSync known = groups.get(group);
-        long restNanos = known == null ? 0 : System.nanoTime() - known.sinceNanos;
+        long restNanos = known == null ? 0 : environment.nanoTime() - known.sinceNanos;
         if (restNanos < settle.toNanos()) {
             changes.add("its in-sync nodes have changed " + TimeUnit.NANOSECONDS.toSeconds(restNanos)
                     + " s ago; wait until they have been the same for " + settle.toSeconds() + " s");
@@ -210,9 +221,9 @@ final class DrilledNode implements DrillHost, Consumer<HaEvent> {
      * for 300 ms while it waits for threads in native code, and the other nodes would see a silent leader.
      */
     private void disconnect() throws InterruptedException {
-        Thread closing = new Thread(node.runtime().transport()::close, "handover-drill-exit");
-        closing.setDaemon(true);
+        ManagedThread closing =
+                environment.newThread("handover-drill-exit", node.runtime().transport()::close);
         closing.start();
-        closing.join(DISCONNECT_MILLIS);
+        closing.join(DISCONNECT_NANOS);
     }
 }

@@ -2,6 +2,8 @@ package dev.handover.replication;
 
 import dev.handover.Registration;
 import dev.handover.Role;
+import dev.handover.internal.ApplicationFutures;
+import dev.handover.internal.Environment;
 import dev.handover.leadership.LeaderTask;
 import dev.handover.leadership.LeaderTaskRunner;
 import dev.handover.leadership.Leadership;
@@ -10,7 +12,6 @@ import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.replica.LeaderWork;
 import dev.handover.replication.internal.values.NodeOptions;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -40,17 +41,18 @@ import org.slf4j.Logger;
  * <p>Methods may be called from any thread. Closing a registration, the log or the node ends the registration's
  * threads; closing twice has no effect.
  */
-public final class GroupLeadership implements LeadershipSource {
+public final class GroupLeadership implements LeadershipSource, Environment.Holder {
     private static final Logger LOG = Loggers.of(GroupLeadership.class);
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
+    private final Environment environment;
     private final ReplicatedLog log;
     private final Duration belief;
     private final LeaderWork work;
 
     /** Creates the leadership of a log whose end is unknown, so that only their registrations end its threads. */
     GroupLeadership(ReplicatedLog log, Duration belief) {
-        this(log, belief, new LeaderWork());
+        this(log, belief, new LeaderWork(Environment.ofHolder(log)));
     }
 
     /** @param belief how long the leadership is assumed after its last confirmation */
@@ -58,6 +60,18 @@ public final class GroupLeadership implements LeadershipSource {
         this.work = work;
         this.log = log;
         this.belief = belief;
+        environment = Environment.ofHolder(log);
+    }
+
+    /**
+     * Internal: lets a {@link LeaderTaskRunner} use the clocks and threads of the node. No release promises this
+     * method.
+     *
+     * @hidden
+     */
+    @Override
+    public Environment environment() {
+        return environment;
     }
 
     /**
@@ -86,7 +100,7 @@ public final class GroupLeadership implements LeadershipSource {
      */
     public CompletableFuture<Optional<Leadership.Leading>> confirmedAsync() {
         if (!(current() instanceof Leadership.Leading leading)) {
-            return CompletableFuture.completedFuture(Optional.empty());
+            return ApplicationFutures.completed(environment, Optional.empty());
         }
         return ask(leading.epoch()).handle((confirmed, failure) -> {
             if (failure != null) {
@@ -148,7 +162,7 @@ public final class GroupLeadership implements LeadershipSource {
 
     private boolean confirms(long epoch, Duration timeout) {
         try {
-            return ask(epoch).get(NodeOptions.nanosOfWait(timeout), TimeUnit.NANOSECONDS);
+            return environment.get(ask(epoch), NodeOptions.nanosOfWait(timeout), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("{}: the leadership of epoch {} was not confirmed", log.group(), epoch, e);
         } catch (IllegalStateException e) { // this thread must not wait, which was logged before
@@ -171,7 +185,7 @@ public final class GroupLeadership implements LeadershipSource {
         }
         if (status.leader() == null || status.leader().equals(status.self().node())) {
             return new Leadership.Unsure(
-                    Instant.now(), log.group() + ": " + status.role() + " in epoch " + status.epoch());
+                    environment.now(), log.group() + ": " + status.role() + " in epoch " + status.epoch());
         }
         return new Leadership.Following(status.leader().value(), status.epoch());
     }

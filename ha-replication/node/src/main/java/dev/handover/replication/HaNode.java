@@ -12,6 +12,8 @@ import dev.handover.coordination.Member;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VoterStatus;
 import dev.handover.event.EventBus;
+import dev.handover.internal.Environment;
+import dev.handover.internal.Mutex;
 import dev.handover.io.IoErrors;
 import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.internal.NodeEnvironments;
@@ -85,9 +87,12 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
 
     private final NodeRuntime runtime;
     private final Map<GroupId, LocalLog> logs = new ConcurrentHashMap<>();
+    /** Lets only one of several callers of {@link #leadership} join its group. */
+    private final Mutex joining;
 
     private HaNode(NodeRuntime runtime) {
         this.runtime = runtime;
+        joining = new Mutex(runtime.environment());
         runtime.recorder().readsWith(this::readThroughLeader);
         runtime.recorder().dependsOn(new NodeDependencies(this));
     }
@@ -157,8 +162,11 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      */
     public GroupLeadership leadership(String group) {
         GroupId id = GroupId.of(group);
-        synchronized (logs) {
+        joining.lock();
+        try {
             return log(id).orElseGet(() -> join(id, new NoStateMachine())).leadership();
+        } finally {
+            joining.unlock();
         }
     }
 
@@ -497,7 +505,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
     /** Settings of a node. {@link #start} checks all of them. A builder starts one node. */
     public static final class Builder extends NodeSettings {
         private final NodeId node;
-        private Runnable exit = DrilledNode::kill;
+        private @Nullable Runnable exit;
         private NodeRuntime.@Nullable LogStores logStores;
         private @Nullable Journals journals;
         private @Nullable LongSupplier wallClock;
@@ -647,9 +655,11 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
         }
 
         private void closeWhatWasGiven(RuntimeException cause, @Nullable ConfigurationStore store) {
+            Environment environment =
+                    dataDirectory == null ? Environment.ofHolder(transport) : Environment.of(dataDirectory);
             ArchiveStore archived = archive == null ? null : archive.store();
             for (AutoCloseable given : new @Nullable AutoCloseable[] {transport, store, archived}) {
-                if (given != null && !SharedResources.isUsed(given)) {
+                if (given != null && !SharedResources.of(environment).isUsed(given)) {
                     try {
                         given.close();
                     } catch (Exception e) {

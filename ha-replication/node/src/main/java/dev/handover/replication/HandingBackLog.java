@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import dev.handover.internal.Environment;
 import dev.handover.replication.internal.calls.EventLoopPort;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +35,7 @@ final class HandingBackLog implements EventLoopLog {
     }
 
     private <T> CompletableFuture<T> back(CompletableFuture<T> future) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
+        CompletableFuture<T> answer = Environment.ofHolder(log).newFuture();
         future.whenComplete((result, failure) ->
                 EventLoopPort.run(eventLoop, () -> EventLoopPort.complete(answer, result, failure)));
         return answer;

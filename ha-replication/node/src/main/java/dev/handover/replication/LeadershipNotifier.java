@@ -1,17 +1,15 @@
 package dev.handover.replication;
 
 import dev.handover.Registration;
-import dev.handover.io.SystemExit;
+import dev.handover.internal.Environment;
+import dev.handover.internal.ManagedThread;
 import dev.handover.leadership.Leadership;
 import dev.handover.logging.Loggers;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,14 +21,19 @@ import org.slf4j.Logger;
 final class LeadershipNotifier implements Registration {
     private static final Logger LOG = Loggers.of(LeadershipNotifier.class);
     private static final int CONFIRMATIONS = 4;
-    private static final long CLOSE_MILLIS = 1000;
+    private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** A confirmation that was requested. It is awaited at most until the previous one expires. */
+    private record Question(
+            Leadership.Leading leading, CompletableFuture<Boolean> answer, long askedNanos, long untilNanos) {}
+
+    private final Environment environment;
     private final GroupLeadership leadership;
     private final ReplicatedLog log;
     private final long beliefNanos;
     private final Consumer<? super Leadership> listener;
-    private final Semaphore changes = new Semaphore(0);
-    private final Thread thread;
+    private final ManagedThread thread;
+    private volatile boolean changed = true;
     private volatile boolean closed;
     private volatile boolean finishing;
     private @Nullable Leadership told;
@@ -40,6 +43,9 @@ final class LeadershipNotifier implements Registration {
     private long confirmedEpoch;
 
     private long confirmedNanos;
+    private @Nullable Question question;
+    /** End of the pause between two looks at the leadership. */
+    private long nextNanos;
 
     LeadershipNotifier(
             GroupLeadership leadership, ReplicatedLog log, Duration belief, Consumer<? super Leadership> listener) {
@@ -47,60 +53,88 @@ final class LeadershipNotifier implements Registration {
         this.log = log;
         this.beliefNanos = belief.toNanos();
         this.listener = listener;
-        thread = new Thread(this::run, "handover-" + log.group() + "-leadership");
-        thread.setDaemon(true);
+        environment = leadership.environment();
+        thread = environment.newLoop("handover-" + log.group() + "-leadership", this::turn);
     }
 
     void start() {
-        registration = log.onStatus(status -> changes.release());
+        registration = log.onStatus(status -> {
+            changed = true;
+            thread.wake();
+        });
         thread.start();
     }
 
-    private void run() {
-        try {
-            while (!closed && !finishing) {
-                changes.drainPermits();
-                Leadership now = leadership.of(log.status());
-                if (now instanceof Leadership.Leading leading) {
-                    now = confirm(leading);
-                }
-                tell(now);
-                if (!finishing) { // a change ends the pause
-                    changes.tryAcquire(beliefNanos / CONFIRMATIONS, TimeUnit.NANOSECONDS);
-                }
+    /** Does one step. It sleeps only directly after its checks, because a listener that waits may use up a wake-up. */
+    private long turn() {
+        if (closed) {
+            return ManagedThread.END;
+        }
+        long now = environment.nanoTime();
+        Question asked = question;
+        if (asked != null) {
+            if (!asked.answer.isDone() && asked.untilNanos - now > 0) {
+                return asked.untilNanos - now;
             }
-            tell(new Leadership.Unsure(Instant.now(), log.group() + ": the replica was closed"));
-        } catch (InterruptedException e) {
-            LOG.debug("{}: no longer watched", log.group(), e); // interrupted by close
+            question = null;
+            tellAndPause(resultOf(asked, now));
+        } else if (finishing) {
+            tell(unsure("the replica was closed"));
+            return ManagedThread.END;
+        } else if (changed || now - nextNanos >= 0) {
+            look(now);
+        } else {
+            return nextNanos - now;
+        }
+        return 0;
+    }
+
+    private void look(long nowNanos) {
+        changed = false;
+        Leadership known = leadership.of(log.status());
+        if (known instanceof Leadership.Leading leading) {
+            long until = (confirmedEpoch == leading.epoch() ? confirmedNanos : nowNanos) + beliefNanos;
+            CompletableFuture<Boolean> answer = leadership.ask(leading.epoch());
+            question = new Question(leading, answer, nowNanos, until);
+            answer.whenComplete((confirmed, failure) -> thread.wake());
+        } else {
+            tellAndPause(known);
         }
     }
 
-    /** Waits for a confirmation, at most until the previous one expires. */
-    private Leadership confirm(Leadership.Leading leading) throws InterruptedException {
-        long asked = System.nanoTime();
-        boolean known = confirmedEpoch == leading.epoch();
-        long until = (known ? confirmedNanos : asked) + beliefNanos;
+    private Leadership resultOf(Question asked, long nowNanos) {
+        long epoch = asked.leading.epoch();
+        boolean inTime = nowNanos - asked.untilNanos < 0; // otherwise the process was paused, and asks again
         String reason;
-        CompletableFuture<Boolean> answer = leadership.ask(leading.epoch());
         try {
-            boolean confirmed = answer.get(Math.max(0, until - asked), TimeUnit.NANOSECONDS);
-            long now = System.nanoTime();
-            if (confirmed && now - until < 0) { // otherwise the process was paused, and asks again
-                confirmedEpoch = leading.epoch();
-                confirmedNanos = asked;
-                return leading;
+            if (!asked.answer.isDone()) {
+                reason = "no confirmation of epoch " + epoch + " for " + beliefNanos / 1_000_000 + " ms";
+            } else if (!asked.answer.getNow(false)) {
+                reason = "it does not lead epoch " + epoch + " any more";
+            } else if (!inTime) {
+                reason = "the answer came late";
+            } else {
+                confirmedEpoch = epoch;
+                confirmedNanos = asked.askedNanos;
+                return asked.leading;
             }
-            reason = confirmed ? "the answer came late" : "it does not lead epoch " + leading.epoch() + " any more";
-        } catch (TimeoutException e) {
-            reason = "no confirmation of epoch " + leading.epoch() + " for " + beliefNanos / 1_000_000 + " ms";
-        } catch (ExecutionException e) {
-            if (known && System.nanoTime() - until < 0) {
-                return leading; // refused, for example by too many reads: the previous confirmation is still valid
+        } catch (CompletionException e) {
+            if (confirmedEpoch == epoch && inTime) {
+                return asked.leading; // refused, for example by too many reads: the previous confirmation is valid
             }
             reason = String.valueOf(e.getMessage()); // has the cause
         }
         confirmedEpoch = 0;
-        return new Leadership.Unsure(Instant.now(), log.group() + ": " + reason);
+        return unsure(reason);
+    }
+
+    private Leadership unsure(String reason) {
+        return new Leadership.Unsure(environment.now(), log.group() + ": " + reason);
+    }
+
+    private void tellAndPause(Leadership now) {
+        tell(now);
+        nextNanos = environment.nanoTime() + beliefNanos / CONFIRMATIONS;
     }
 
     private void tell(Leadership now) {
@@ -121,14 +155,13 @@ final class LeadershipNotifier implements Registration {
             LOG.error("{}: a listener of the leadership failed on {}", log.group(), now, e);
         }
         if (!closed) {
-            Thread.interrupted(); // set by the listener; it would end the watch
+            Thread.interrupted(); // set by the listener
         }
     }
 
     /** Ends the watch after a last notification, because the replica has stopped. */
     void finish() {
         finishing = true;
-        changes.release();
         end(false);
     }
 
@@ -139,18 +172,19 @@ final class LeadershipNotifier implements Registration {
     }
 
     private void end(boolean interrupts) {
+        thread.wake();
         Registration source = registration;
         if (source != null) {
             source.close();
         }
-        if (Thread.currentThread() == thread || SystemExit.isCalledBy(thread)) { // the thread cannot end now
+        if (thread.isCurrent() || thread.isInSystemExit()) { // the thread cannot end now
             return;
         }
         if (interrupts) {
             thread.interrupt();
         }
         try {
-            thread.join(CLOSE_MILLIS);
+            thread.join(CLOSE_NANOS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

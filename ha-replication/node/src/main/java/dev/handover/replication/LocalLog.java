@@ -40,6 +40,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder {
     private static final Duration MAX_STALENESS = Duration.ofDays(30);
 
     private final NodeRuntime node;
+    private final Environment environment;
     private final Replica replica;
     private final Reads reads;
     private final StateMachine stateMachine;
@@ -48,6 +49,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder {
 
     LocalLog(NodeRuntime node, Replica replica, StateMachine stateMachine) {
         this.node = node;
+        environment = node.environment();
         this.replica = replica;
         reads = replica.reads();
         this.stateMachine = stateMachine;
@@ -62,7 +64,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder {
 
     @Override
     public Environment environment() {
-        return replica.environment();
+        return environment;
     }
 
     @Override
@@ -128,7 +130,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder {
     }
 
     private Submission newSubmission(CallerSession session, CommandCallback callback) {
-        return new Submission(session, LogEntry.Kind.COMMAND, System.nanoTime() + commandTimeoutNanos, callback);
+        return new Submission(session, LogEntry.Kind.COMMAND, environment.nanoTime() + commandTimeoutNanos, callback);
     }
 
     /** Passes the command to the event loop. Returns the reason if it is refused, and null otherwise. */
@@ -270,7 +272,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder {
         if (ended != null) {
             return failed(ended);
         }
-        ReadRequest<T> read = new ReadRequest<>(reads, System.nanoTime() + commandTimeoutNanos, true, reader);
+        ReadRequest<T> read = new ReadRequest<>(reads, environment.nanoTime() + commandTimeoutNanos, true, reader);
         if (!read.enter(replica.admission())) {
             return failed(overloaded("commands and reads are in progress here"));
         }

@@ -2,6 +2,7 @@ package dev.handover.replication;
 
 import dev.handover.CommandRejectedException;
 import dev.handover.Registration;
+import dev.handover.internal.Environment;
 import dev.handover.replication.internal.outbox.OutboxDelivery;
 import dev.handover.replication.internal.outbox.OutboxParts;
 import dev.handover.replication.internal.outbox.OutboxState;
@@ -100,12 +101,12 @@ public final class Outbox {
 
     /** Creates an empty outbox for one state machine, which returns it from {@link StateMachine#outbox}. */
     public Outbox() {
-        this(new OutboxState());
+        this(new OutboxState(Environment.SYSTEM::currentTimeMillis));
     }
 
     private Outbox(OutboxState state) {
         this.state = state;
-        delivery = new OutboxDelivery(state);
+        delivery = new OutboxDelivery(Environment.SYSTEM, state);
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.handover.replication;
 
 import dev.handover.GroupId;
+import dev.handover.internal.Environment;
 import dev.handover.replication.internal.node.Replica;
 import dev.handover.replication.internal.outbox.OutboxDelivery;
 import java.time.Duration;
@@ -8,6 +9,11 @@ import java.time.Duration;
 /** Connects the delivery of an outbox with the replica that may lead. */
 record OutboxLink(Replica replica, GroupLeadership leadership) implements OutboxDelivery.Link {
     private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    @Override
+    public Environment environment() {
+        return replica.environment();
+    }
 
     @Override
     public String label() {

@@ -3,6 +3,7 @@ package dev.handover.replication;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Registration;
+import dev.handover.internal.Environment;
 import dev.handover.replication.internal.calls.EventLoopPort;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -160,7 +161,7 @@ public interface ReplicatedLog extends AutoCloseable {
      * command then. The times of commands decide, because clocks can differ.
      */
     default long timeMillis() {
-        return System.currentTimeMillis();
+        return Environment.ofHolder(this).currentTimeMillis();
     }
 
     /**

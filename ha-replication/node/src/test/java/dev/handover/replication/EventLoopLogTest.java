@@ -5,6 +5,7 @@ import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import dev.handover.internal.Environment;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.internal.calls.Applier;
 import dev.handover.replication.internal.calls.EventLoopPort;
@@ -83,7 +84,7 @@ class EventLoopLogTest {
     @Test
     void shouldSetOutInPortionsInALongTurn() throws Exception {
         AtomicInteger steps = new AtomicInteger();
-        NodeLoop loop = new NodeLoop("loop", ProtocolOptions.defaults(), group -> null, task -> {
+        NodeLoop loop = new NodeLoop(Environment.SYSTEM, "loop", ProtocolOptions.defaults(), group -> null, task -> {
             steps.incrementAndGet();
             return true;
         });

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
+import dev.handover.internal.Environment;
 import dev.handover.replication.internal.outbox.OutboxDelivery;
 import dev.handover.replication.internal.outbox.OutboxParts;
 import java.util.concurrent.CountDownLatch;
@@ -19,6 +20,11 @@ class OutboxDeliveryTest {
     private final CountDownLatch emptied = new CountDownLatch(1);
 
     private final class Link implements OutboxDelivery.Link {
+        @Override
+        public Environment environment() {
+            return Environment.SYSTEM;
+        }
+
         @Override
         public String label() {
             return "[g a]";

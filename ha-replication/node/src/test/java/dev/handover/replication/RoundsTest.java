@@ -8,13 +8,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Registration;
 import dev.handover.ReplicaFaultedException;
 import dev.handover.replication.internal.disk.JournaledLogs;
 import dev.handover.replication.protocol.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -32,7 +32,7 @@ class RoundsTest {
     private final TestCluster cluster = new TestCluster();
     private final List<TestCluster.Journal> journals = new ArrayList<>();
     private final List<ReplicatedLog> logs = new ArrayList<>();
-    private final List<CountDownLatch> held = new ArrayList<>();
+    private final List<Registration> held = new ArrayList<>();
     private HaNode node;
 
     @BeforeEach
@@ -50,7 +50,7 @@ class RoundsTest {
 
     @AfterEach
     void close() {
-        held.forEach(CountDownLatch::countDown);
+        held.forEach(Registration::close);
         node.close();
         cluster.close();
     }
@@ -73,7 +73,7 @@ class RoundsTest {
             answers.add(log.submit(bytes("round")));
             Await.until("group " + i + " waits for the disk", () -> log.status().lastIndex() > before);
         }
-        held.get(0).countDown();
+        held.get(0).close();
         for (int i = 1; i < GROUPS; i++) {
             GroupId group = group(i);
             Await.until("the round", () -> cluster.logs.isForcing(group, NODE));
@@ -100,7 +100,7 @@ class RoundsTest {
         assertThat(log.status().lastIndex()).as("nothing was proposed").isEqualTo(inRound);
         assertThat(answers).noneMatch(CompletableFuture::isDone);
 
-        held.forEach(CountDownLatch::countDown);
+        held.forEach(Registration::close);
         for (CompletableFuture<byte[]> answer : first) {
             assertThat(text(answer.get(30, TimeUnit.SECONDS))).isEqualTo("2");
         }
@@ -125,7 +125,7 @@ class RoundsTest {
         long before = log.status().lastIndex();
         CompletableFuture<byte[]> answer = log.submit(bytes("another"));
         Await.until("proposed", () -> log.status().lastIndex() > before);
-        held.forEach(CountDownLatch::countDown);
+        held.forEach(Registration::close);
         answer.get(30, TimeUnit.SECONDS);
     }
 
@@ -135,7 +135,7 @@ class RoundsTest {
         List<CompletableFuture<byte[]>> lost = submitOneByOne(logs.get(2));
         List<CompletableFuture<byte[]>> kept = submitOneByOne(logs.get(5));
         cluster.logs.failForce(group(2), NODE);
-        held.forEach(CountDownLatch::countDown);
+        held.forEach(Registration::close);
         for (CompletableFuture<byte[]> answer : lost) {
             assertThatThrownBy(() -> answer.get(30, TimeUnit.SECONDS))
                     .isInstanceOf(ExecutionException.class)
@@ -152,7 +152,7 @@ class RoundsTest {
         List<CompletableFuture<byte[]>> answers = submitOneByOne(logs.get(4));
         Thread closer = new Thread(node::close);
         closer.start();
-        held.forEach(CountDownLatch::countDown);
+        held.forEach(Registration::close);
         for (CompletableFuture<byte[]> answer : answers) {
             answer.get(30, TimeUnit.SECONDS); // an orderly stop answers what was taken
         }

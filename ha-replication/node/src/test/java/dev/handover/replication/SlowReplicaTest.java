@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
+import dev.handover.Registration;
 import dev.handover.ReplicaId;
 import dev.handover.Tier;
 import dev.handover.event.HaEvent;
@@ -29,7 +30,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** R7 and R8 on whole nodes: one replica of three is slow or stands still, because of its disk, its network or its processor, while clients write. */
+/**
+ * R7 and R8 on whole nodes: one replica of three is slow or stands still, because of its disk, its network or its
+ * processor, while clients write.
+ */
 @Timeout(120)
 @Tag(Tier.SYSTEM)
 class SlowReplicaTest {
@@ -39,11 +43,17 @@ class SlowReplicaTest {
     /** Longer than the default: the fifth of it that is left when a member is removed is also for a busy machine. */
     private static final Duration FAILURE_TIMEOUT = Duration.ofSeconds(1);
 
-    /** What a leader's disk takes for a force: so long that the leader's speed is not the machine's, however busy that is. */
+    /**
+     * What a leader's disk takes for a force: so long that the leader's speed is not the machine's, however busy that
+     * is.
+     */
     private static final Duration BUSY = Duration.ofMillis(40);
 
     private final TestCluster cluster = new TestCluster();
-    /** Without a spare replica, writers depend on the removal of a slow one. {@link SpareReplicaTest} has the other case. */
+    /**
+     * Without a spare replica, writers depend on the removal of a slow one. {@link SpareReplicaTest} has the other
+     * case.
+     */
     private int spare;
 
     @AfterEach
@@ -190,8 +200,8 @@ class SlowReplicaTest {
         List<Running> nodes = three();
         try (Writers writers = new Writers(nodes.get(0), 8, 100)) {
             writers.longestGap();
-            CountDownLatch disk = cluster.logs.holdForce(GROUP, C);
-            isLeftBehindAndComesBack(nodes, writers, disk::countDown);
+            Registration disk = cluster.logs.holdForce(GROUP, C);
+            isLeftBehindAndComesBack(nodes, writers, disk::close);
         }
     }
 
@@ -205,7 +215,10 @@ class SlowReplicaTest {
         }
     }
 
-    /** Who waits for the end of a long message does not take the leader for dead: it would take the leadership away from who is well. */
+    /**
+     * Who waits for the end of a long message does not take the leader for dead: it would take the leadership away from
+     * who is well.
+     */
     @Test
     void shouldGoOnWithoutAReplicaThatASingleMessageTakesLongToReach() throws Exception {
         List<Running> nodes = three();
@@ -251,9 +264,9 @@ class SlowReplicaTest {
         int times = 3;
         try (Writers writers = new Writers(a, 8, 100)) {
             for (int i = 0; i < times; i++) {
-                CountDownLatch disk = cluster.logs.holdForce(GROUP, C);
+                Registration disk = cluster.logs.holdForce(GROUP, C);
                 Await.until("c is removed", () -> !isMember(a, C));
-                disk.countDown();
+                disk.close();
                 Await.until("c is back", () -> isMember(a, C));
             }
             writers.awaitMore();
@@ -288,12 +301,12 @@ class SlowReplicaTest {
         Running a = cluster.startInSync("a", "b").get(0);
         cluster.logs.slowForce(GROUP, A, BUSY);
         try (Writers writers = new Writers(a, 64, size)) {
-            CountDownLatch disk = cluster.logs.holdForce(GROUP, B);
+            Registration disk = cluster.logs.holdForce(GROUP, B);
             Await.until("b is removed", () -> !isMember(a, B));
             long bytes = LogEntry.barrier(1, 1, 1, new byte[size]).size();
             long perSecond = 64 * 1000 / (2 * BUSY.toMillis()); // alone: while some are forced, the others wait
             cluster.network.slow(A, B, perSecond * bytes * 2 / 5); // half of it may still be near enough (R8)
-            disk.countDown();
+            disk.close();
             Await.until("b is back", () -> isMember(a, B));
             writers.awaitMore();
         }
@@ -313,9 +326,9 @@ class SlowReplicaTest {
         int before = configurations(b).size();
         try (Writers writers = new Writers(b, 8, 100)) {
             writers.longestGap();
-            CountDownLatch disk = cluster.logs.holdForce(GROUP, A);
+            Registration disk = cluster.logs.holdForce(GROUP, A);
             Await.until("another one leads", () -> leadsNow(b) != null && !A.equals(leadsNow(b)));
-            disk.countDown();
+            disk.close();
             writers.awaitMore();
             assertThat(writers.longestGap()).as("to notice and to hand over").isLessThan(FAILURE_TIMEOUT);
         }

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
+import dev.handover.Registration;
 import dev.handover.Role;
 import dev.handover.Tier;
 import dev.handover.event.HaEvent;
@@ -19,7 +20,6 @@ import dev.handover.replication.protocol.Message;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
@@ -81,7 +81,7 @@ class StoppingTest {
     void shouldNotTakeOverAgainWhileItsCallersAreOwedAnswers() throws Exception {
         List<Running> nodes = cluster.startInSync("a", "b");
         Running a = nodes.get(0);
-        AtomicReference<CountDownLatch> held = new AtomicReference<>();
+        AtomicReference<Registration> held = new AtomicReference<>();
         cluster.network.watch((from, to, envelope) -> {
             if (envelope.message() instanceof Message.Transferred && held.get() == null) {
                 held.set(cluster.logs.holdForce(GROUP, B)); // b leads, and does not get to serve
@@ -93,7 +93,7 @@ class StoppingTest {
         Thread closer = new Thread(() -> a.node().close(), "closer");
         closer.start();
         cluster.crash("b");
-        held.get().countDown();
+        held.get().close();
         closer.join(LONG.toMillis());
         assertThat(closer.isAlive()).isFalse();
         assertThat(owed).isDone();
@@ -108,7 +108,7 @@ class StoppingTest {
         cluster.settings = builder -> builder.drainTimeout(Duration.ofSeconds(15));
         Running a = cluster.startInSync("a").get(0);
         a.log().submit(bytes("x")).get(10, TimeUnit.SECONDS);
-        CountDownLatch held = cluster.logs.holdForce(GROUP, B);
+        Registration held = cluster.logs.holdForce(GROUP, B);
         Running b = cluster.start("b");
         Await.until("b follows", () -> !a.log().status().followers().isEmpty());
         Thread closer = new Thread(() -> a.node().close(), "closer");
@@ -122,7 +122,7 @@ class StoppingTest {
             }
         });
         assertThat(configuration().inSync()).as("the last copy").hasSize(1);
-        held.countDown();
+        held.close();
         closer.join(30_000);
         assertThat(closer.isAlive()).isFalse();
         cluster.running.remove("a");

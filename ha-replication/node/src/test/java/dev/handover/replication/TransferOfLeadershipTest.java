@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.LastCopyException;
 import dev.handover.NodeId;
+import dev.handover.Registration;
 import dev.handover.Role;
 import dev.handover.TransferRefusedException;
 import dev.handover.event.HaEvent;
@@ -23,7 +24,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -184,7 +184,7 @@ class TransferOfLeadershipTest {
         Await.until(
                 "nothing is under way", () -> nodes.get(1).journal().commands.size() == 1);
         NodeId a = nodes.get(0).node().id();
-        CountDownLatch held = cluster.logs.holdForce(GROUP, nodes.get(1).node().id());
+        Registration held = cluster.logs.holdForce(GROUP, nodes.get(1).node().id());
         CompletableFuture<TransferResult> transfer;
         try {
             transfer = nodes.get(0).log().handOver();
@@ -194,7 +194,7 @@ class TransferOfLeadershipTest {
                     .as("not before it is on its own disk, too")
                     .isEqualTo(Role.RECONCILING);
         } finally {
-            held.countDown();
+            held.close();
         }
         assertThat(transfer.get(20, TimeUnit.SECONDS).transferred()).isTrue();
         Await.until("b leads", () -> nodes.get(1).log().status().role() == Role.LEADER);

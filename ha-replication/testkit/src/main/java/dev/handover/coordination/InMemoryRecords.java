@@ -1,6 +1,7 @@
 package dev.handover.coordination;
 
 import dev.handover.Registration;
+import dev.handover.internal.Environment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Records for tests in one JVM. Everything runs on the single thread of the given executor. */
 public final class InMemoryRecords {
+    private final Environment environment;
     private final Executor executor;
     private final Map<String, VersionedRecord> records = new TreeMap<>();
     private final List<Watch> watches = new ArrayList<>();
@@ -32,6 +34,12 @@ public final class InMemoryRecords {
      * @param executor must have one thread
      */
     public InMemoryRecords(Executor executor) {
+        this(executor, Environment.SYSTEM);
+    }
+
+    /** Creates an empty store with the clock and the futures of this environment. */
+    public InMemoryRecords(Executor executor, Environment environment) {
+        this.environment = environment;
         this.executor = executor;
     }
 
@@ -85,7 +93,7 @@ public final class InMemoryRecords {
         if (content == null) {
             records.remove(name);
         } else {
-            records.put(name, new VersionedRecord(content.clone(), next, System.currentTimeMillis()));
+            records.put(name, new VersionedRecord(content.clone(), next, environment.currentTimeMillis()));
         }
         for (Watch watch : List.copyOf(watches)) {
             if (watch.name.equals(name)) {
@@ -99,11 +107,16 @@ public final class InMemoryRecords {
         return new RecordOutcome.Applied(next);
     }
 
-    private final class Connection implements RecordStore {
+    private final class Connection implements RecordStore, Environment.Holder {
         private final BooleanSupplier reachable;
 
         Connection(BooleanSupplier reachable) {
             this.reachable = reachable;
+        }
+
+        @Override
+        public Environment environment() {
+            return environment;
         }
 
         @Override
@@ -144,7 +157,7 @@ public final class InMemoryRecords {
         }
 
         private <T> CompletableFuture<T> ifReachable(Supplier<T> task) {
-            CompletableFuture<T> future = new CompletableFuture<>();
+            CompletableFuture<T> future = environment.newFuture();
             if (!run(() -> {
                 if (reachable.getAsBoolean()) {
                     future.complete(task.get());

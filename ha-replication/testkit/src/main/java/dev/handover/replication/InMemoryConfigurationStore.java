@@ -13,9 +13,12 @@ import dev.handover.coordination.Membership;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.StoreRefusedException;
 import dev.handover.coordination.VersionedConfiguration;
+import dev.handover.internal.Environment;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +28,6 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -39,15 +41,14 @@ import org.jspecify.annotations.Nullable;
  * connection ends its watches and its membership. The store can be made unreachable. Everything runs on one thread.
  */
 public final class InMemoryConfigurationStore implements AutoCloseable {
-    private final ExecutorService executor = Executors.newSingleThreadExecutor(task -> {
-        Thread thread = new Thread(task, "in-memory-configuration-store");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private static final Duration IDLE = Duration.ofMinutes(1);
+
+    private final Environment environment;
+    private final ExecutorService executor;
     private final Map<GroupId, VersionedConfiguration> configurations = new HashMap<>();
     private final Map<String, Long> boots = new HashMap<>();
-    private final Map<Connection, Member> members = new HashMap<>();
-    private final InMemoryRecords records = new InMemoryRecords(executor);
+    private final Map<Connection, Member> members = new LinkedHashMap<>();
+    private final InMemoryRecords records;
     private final List<Watch> watches = new ArrayList<>();
     private final List<MemberWatch> memberWatches = new ArrayList<>();
     private volatile boolean reachable = true;
@@ -57,6 +58,18 @@ public final class InMemoryConfigurationStore implements AutoCloseable {
     private record Watch(Connection owner, GroupId group, Consumer<VersionedConfiguration> listener) {}
 
     private record MemberWatch(Connection owner, Consumer<List<Member>> listener) {}
+
+    /** Creates an empty store. */
+    public InMemoryConfigurationStore() {
+        this(Environment.SYSTEM);
+    }
+
+    /** Creates an empty store that runs on a thread of this environment. */
+    public InMemoryConfigurationStore(Environment environment) {
+        this.environment = environment;
+        executor = environment.newPool("in-memory-configuration-store", 1, IDLE);
+        records = new InMemoryRecords(executor, environment);
+    }
 
     /** Returns a new connection, for one node. */
     public ConfigurationStore connect() {
@@ -102,8 +115,8 @@ public final class InMemoryConfigurationStore implements AutoCloseable {
 
     /** Returns the stored configuration. */
     public Optional<Configuration> configuration(GroupId group) {
-        return later(() -> Optional.ofNullable(configurations.get(group)).map(VersionedConfiguration::configuration))
-                .join();
+        return environment.join(
+                later(() -> Optional.ofNullable(configurations.get(group)).map(VersionedConfiguration::configuration)));
     }
 
     /** Returns how often a configuration was read. */
@@ -113,18 +126,18 @@ public final class InMemoryConfigurationStore implements AutoCloseable {
 
     /** Returns the configuration with its version, for {@link #restore}; empty if the group has none. */
     Optional<VersionedConfiguration> backup(GroupId group) {
-        return later(() -> Optional.ofNullable(configurations.get(group))).join();
+        return environment.join(later(() -> Optional.ofNullable(configurations.get(group))));
     }
 
     /** Restores a backup, as an operator does. Watches are not notified. */
     void restore(GroupId group, Optional<VersionedConfiguration> backup) {
-        later(() -> backup.map(old -> configurations.put(group, old)).orElseGet(() -> configurations.remove(group)))
-                .join();
+        environment.join(later(
+                () -> backup.map(old -> configurations.put(group, old)).orElseGet(() -> configurations.remove(group))));
     }
 
     /** Removes the group's configuration, as if the group had never existed. */
     void forget(GroupId group) {
-        later(() -> configurations.remove(group)).join();
+        environment.join(later(() -> configurations.remove(group)));
     }
 
     /** Ends the thread. */
@@ -144,7 +157,7 @@ public final class InMemoryConfigurationStore implements AutoCloseable {
     }
 
     private <T> CompletableFuture<T> later(Supplier<T> task) {
-        CompletableFuture<T> future = new CompletableFuture<>();
+        CompletableFuture<T> future = environment.newFuture();
         try {
             executor.execute(() -> future.complete(task.get()));
         } catch (RejectedExecutionException e) {
@@ -154,7 +167,7 @@ public final class InMemoryConfigurationStore implements AutoCloseable {
     }
 
     private <T> CompletableFuture<T> ifReachable(Connection connection, Supplier<T> task) {
-        CompletableFuture<T> future = new CompletableFuture<>();
+        CompletableFuture<T> future = environment.newFuture();
         run(() -> {
             if (refusal != null) {
                 future.completeExceptionally(new StoreRefusedException(refusal));
@@ -181,10 +194,15 @@ public final class InMemoryConfigurationStore implements AutoCloseable {
         }
     }
 
-    private final class Connection implements ConfigurationStore, Membership {
+    private final class Connection implements ConfigurationStore, Membership, Environment.Holder {
         private volatile boolean closed;
         private volatile boolean cut;
         private final BooleanSupplier usable = () -> reachable && !closed && !cut;
+
+        @Override
+        public Environment environment() {
+            return environment;
+        }
 
         @Override
         public RecordStore records() {

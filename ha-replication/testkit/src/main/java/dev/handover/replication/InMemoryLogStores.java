@@ -2,6 +2,8 @@ package dev.handover.replication;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Registration;
+import dev.handover.internal.Environment;
 import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.RecoveredReplica;
@@ -18,18 +20,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Logs in memory that survive a crash of their node as a disk does: only synced entries are kept. */
 final class InMemoryLogStores implements NodeRuntime.LogStores {
-    private static final class Disk {
-        final UUID logId = UUID.randomUUID();
+    private final class Disk {
+        final UUID logId = environment.randomUuid();
         final List<LogEntry> durable = new ArrayList<>();
-        final InMemorySnapshots snapshots = new InMemorySnapshots();
+        final InMemorySnapshots snapshots = new InMemorySnapshots(environment);
         /** Position of the last entry before {@link #durable}. */
         SnapshotPosition before = SnapshotPosition.NONE;
 
@@ -40,7 +43,7 @@ final class InMemoryLogStores implements NodeRuntime.LogStores {
         long boots;
         boolean open;
         volatile boolean failing;
-        volatile CountDownLatch held = new CountDownLatch(0);
+        volatile CompletableFuture<Boolean> held = CompletableFuture.completedFuture(true);
         volatile boolean forcing;
         volatile Duration forceTime = Duration.ZERO;
 
@@ -49,7 +52,16 @@ final class InMemoryLogStores implements NodeRuntime.LogStores {
         }
     }
 
+    private final Environment environment;
     private final Map<String, Disk> disks = new ConcurrentHashMap<>();
+
+    InMemoryLogStores() {
+        this(Environment.SYSTEM);
+    }
+
+    InMemoryLogStores(Environment environment) {
+        this.environment = environment;
+    }
 
     private Disk disk(GroupId group, NodeId node) {
         return disks.computeIfAbsent(node + "/" + group, key -> new Disk());
@@ -73,11 +85,11 @@ final class InMemoryLogStores implements NodeRuntime.LogStores {
         disk(group, node).failing = true;
     }
 
-    /** Blocks syncs of this log until the returned latch is counted down. */
-    CountDownLatch holdForce(GroupId group, NodeId node) {
-        CountDownLatch latch = new CountDownLatch(1);
-        disk(group, node).held = latch;
-        return latch;
+    /** Blocks syncs of this log until the registration is closed. */
+    Registration holdForce(GroupId group, NodeId node) {
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        disk(group, node).held = released;
+        return () -> released.complete(true);
     }
 
     /** Sets how long each sync of this log takes. */
@@ -111,7 +123,7 @@ final class InMemoryLogStores implements NodeRuntime.LogStores {
         }
     }
 
-    private static final class Store implements LogStore {
+    private final class Store implements LogStore {
         private final Disk disk;
         private final RecoveredReplica recovered;
         private final List<LogEntry> entries;
@@ -212,22 +224,28 @@ final class InMemoryLogStores implements NodeRuntime.LogStores {
 
         @Override
         public void force() throws IOException {
-            LockSupport.parkNanos(disk.forceTime.toNanos());
+            if (!disk.forceTime.isZero()) {
+                environment.park(disk.forceTime.toNanos());
+            }
+            awaitRelease();
             forceNow();
         }
 
-        private synchronized void forceNow() throws IOException {
+        private void awaitRelease() throws IOException {
             disk.forcing = true;
             try {
-                if (!disk.held.await(30, TimeUnit.SECONDS)) {
-                    throw new IOException("the test held this force for too long");
-                }
+                environment.get(disk.held, 30, TimeUnit.SECONDS);
+            } catch (TimeoutException | ExecutionException e) {
+                throw new IOException("the test held this force for too long", e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IOException(e);
             } finally {
                 disk.forcing = false;
             }
+        }
+
+        private synchronized void forceNow() throws IOException {
             if (disk.failing) {
                 throw new IOException("the test lets this force fail");
             }

@@ -1,6 +1,7 @@
 package dev.handover.replication;
 
 import dev.handover.Configuration;
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.replication.storage.SnapshotInfo;
 import dev.handover.replication.storage.SnapshotSink;
@@ -25,8 +26,13 @@ import org.jspecify.annotations.Nullable;
 final class InMemorySnapshots implements SnapshotStore {
     private record Complete(SnapshotInfo info, byte[] content) {}
 
+    private final Environment environment;
     private final List<Complete> complete = new ArrayList<>();
     private final Map<UUID, ByteArrayOutputStream> partial = new HashMap<>();
+
+    InMemorySnapshots(Environment environment) {
+        this.environment = environment;
+    }
 
     @Override
     public synchronized List<SnapshotInfo> list() {
@@ -37,7 +43,14 @@ final class InMemorySnapshots implements SnapshotStore {
     public SnapshotSink create(
             SnapshotPosition position, UUID lineage, @Nullable Configuration configuration, int featureLevel) {
         SnapshotInfo begun = new SnapshotInfo(
-                UUID.randomUUID(), position, lineage, configuration, featureLevel, System.currentTimeMillis(), 0, 0);
+                environment.randomUuid(),
+                position,
+                lineage,
+                configuration,
+                featureLevel,
+                environment.currentTimeMillis(),
+                0,
+                0);
         return new Sink(begun, new ByteArrayOutputStream(), false);
     }
 

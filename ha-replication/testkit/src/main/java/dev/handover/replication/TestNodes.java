@@ -2,6 +2,7 @@ package dev.handover.replication;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.internal.Environment;
 import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.internal.node.Replica;
 import dev.handover.replication.internal.threads.Worker;
@@ -10,8 +11,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -20,7 +22,19 @@ import java.util.function.Supplier;
 public final class TestNodes {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    private final InMemoryLogStores logs = new InMemoryLogStores();
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private final InMemoryLogStores logs;
+
+    /** Creates a place for logs in memory. */
+    public TestNodes() {
+        this(Environment.SYSTEM);
+    }
+
+    /** Creates a place for logs in memory, whose ids, times and waits are those of this environment. */
+    public TestNodes(Environment environment) {
+        logs = new InMemoryLogStores(environment);
+    }
 
     /** Keeps the node's logs in memory. As on a disk, they survive {@link #crash}. */
     public HaNode.Builder inMemory(HaNode.Builder builder) {
@@ -34,18 +48,30 @@ public final class TestNodes {
 
     /** Waits until the condition is true. After the limit, it fails with a message that contains the text. */
     public static void await(Duration limit, Supplier<String> what, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + limit.toNanos();
+        await(Environment.SYSTEM, limit, what, condition);
+    }
+
+    /** Does the same as {@link #await(Duration, Supplier, Callable)} in the time of this environment. */
+    public static void await(
+            Environment environment, Duration limit, Supplier<String> what, Callable<Boolean> condition)
+            throws Exception {
+        long deadline = environment.nanoTime() + limit.toNanos();
         while (!condition.call()) {
-            if (System.nanoTime() - deadline > 0) {
+            if (environment.nanoTime() - deadline > 0) {
                 throw new AssertionError("not within " + limit + ": " + what.get());
             }
-            Thread.sleep(2);
+            environment.sleep(POLL_NANOS);
         }
     }
 
     /** Sets the wall clock of a node, in milliseconds since 1970. */
     public static HaNode.Builder clock(HaNode.Builder builder, LongSupplier millis) {
         return builder.wallClock(millis);
+    }
+
+    /** Sets what ends the node's process in a drill. */
+    public static HaNode.Builder exit(HaNode.Builder builder, Runnable exit) {
+        return builder.exit(exit);
     }
 
     /** Has all groups of the node read their clocks, and returns when they have. */
@@ -56,7 +82,7 @@ public final class TestNodes {
             ticked.set(true);
         });
         if (taken) {
-            await(LIMIT, () -> "node " + node.id() + " looks at its clock", ticked::get);
+            await(node.runtime().environment(), LIMIT, () -> "node " + node.id() + " looks at its clock", ticked::get);
         }
     }
 
@@ -78,42 +104,27 @@ public final class TestNodes {
      */
     public static Runnable pause(HaNode node) throws Exception {
         NodeRuntime runtime = node.runtime();
+        Environment environment = runtime.environment();
         List<Worker> workers = List.of(runtime.loop(), runtime.disk(), runtime.applier());
         Set<Worker> held = ConcurrentHashMap.newKeySet();
-        Set<Thread> threads = ConcurrentHashMap.newKeySet();
-        CountDownLatch goOn = new CountDownLatch(1);
+        CompletableFuture<Boolean> goOn = new CompletableFuture<>();
         for (Worker worker : workers) {
             worker.tryRun(() -> {
                 held.add(worker);
-                threads.add(Thread.currentThread()); // may be the thread of another worker that helps this one
-                awaitUninterruptibly(goOn);
+                workers.stream().filter(Worker::isCurrentThread).forEach(held::add); // another one may help this one
+                environment.join(goOn); // an interrupt takes effect afterwards, as in a paused process
             });
         }
         try {
-            await(LIMIT, () -> "the threads of node " + node.id() + " stand still", () -> workers.stream()
-                    .allMatch(worker -> held.contains(worker) || threads.contains(worker.thread())));
+            await(
+                    environment,
+                    LIMIT,
+                    () -> "the threads of node " + node.id() + " stand still",
+                    () -> held.containsAll(workers));
         } catch (Throwable e) {
-            goOn.countDown();
+            goOn.complete(true);
             throw e;
         }
-        return goOn::countDown;
-    }
-
-    /**
-     * Waits even if the thread is interrupted. The interrupt takes effect when the thread continues, as in a paused
-     * process.
-     */
-    private static void awaitUninterruptibly(CountDownLatch latch) {
-        boolean interrupted = false;
-        while (latch.getCount() > 0) {
-            try {
-                latch.await();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        return () -> goOn.complete(true);
     }
 }

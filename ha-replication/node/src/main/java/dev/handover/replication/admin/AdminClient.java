@@ -3,6 +3,7 @@ package dev.handover.replication.admin;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.Message.AdminReply;
 import dev.handover.replication.protocol.Message.AdminRequest;
@@ -34,11 +35,12 @@ import org.jspecify.annotations.Nullable;
 public final class AdminClient implements AutoCloseable {
     private static final UUID NO_LOG = new UUID(0, 0);
 
+    private final Environment environment;
     private final Transport transport;
     private final String cluster;
     private final Duration timeout;
-    private final UUID incarnation = UUID.randomUUID();
-    private final NodeId self = NodeId.of(NodeId.TOOL + "." + incarnation);
+    private final UUID incarnation;
+    private final NodeId self;
     private final Map<NodeId, CompletableFuture<Void>> connections = new ConcurrentHashMap<>();
     private final Map<Long, Asked> asked = new ConcurrentHashMap<>();
     private final AtomicLong lastId = new AtomicLong();
@@ -58,6 +60,9 @@ public final class AdminClient implements AutoCloseable {
      */
     public AdminClient(Transport transport, String cluster, Map<NodeId, InetSocketAddress> nodes, Duration timeout)
             throws IOException {
+        environment = Environment.ofHolder(transport);
+        incarnation = environment.randomUuid();
+        self = NodeId.of(NodeId.TOOL + "." + incarnation);
         this.transport = transport;
         this.cluster = cluster;
         this.timeout = timeout;
@@ -120,9 +125,9 @@ public final class AdminClient implements AutoCloseable {
         }
     }
 
-    private static <T> T await(CompletableFuture<T> future, Duration patience, String otherwise) throws IOException {
+    private <T> T await(CompletableFuture<T> future, Duration patience, String otherwise) throws IOException {
         try {
-            return future.get(TimeUnit.NANOSECONDS.convert(patience), TimeUnit.NANOSECONDS);
+            return environment.get(future, TimeUnit.NANOSECONDS.convert(patience), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new IOException(otherwise + ": " + cause.getMessage(), cause);

@@ -3,6 +3,7 @@ package dev.handover.replication.admin;
 import dev.handover.NodeId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VoterStatus;
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Hello;
@@ -16,13 +17,13 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Connects operators' tools to the voters of a cluster, which hold the configuration of its groups. */
 public final class VoterClient {
-    private static final long PAUSE_MILLIS = 5;
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private VoterClient() {}
 
@@ -38,20 +39,21 @@ public final class VoterClient {
      */
     public static ConfigurationStore connect(Transport transport, String cluster, String voters, Duration timeout)
             throws IOException {
-        NodeId self = NodeId.of(NodeId.TOOL + "." + UUID.randomUUID());
+        Environment environment = Environment.ofHolder(transport);
+        NodeId self = NodeId.of(NodeId.TOOL + "." + environment.randomUuid());
         VoterStore store;
         try {
-            store = VoterStore.of(self, Voters.parse(voters));
+            store = VoterStore.of(self, Voters.parse(voters), environment);
         } catch (RuntimeException e) {
             transport.close();
             throw e;
         }
-        Listener listener = new Listener(store, new Hello(cluster, self, UUID.randomUUID(), Map.of()));
+        Listener listener = new Listener(store, new Hello(cluster, self, environment.randomUuid(), Map.of()));
         store.link(new TransportLink(transport, self, true));
         try {
             transport.start(self, listener);
             transport.connectTo(new TreeMap<>(store.addresses()));
-            listener.await(timeout);
+            listener.await(environment, timeout);
             return store;
         } catch (IOException | RuntimeException e) {
             store.close();
@@ -70,15 +72,15 @@ public final class VoterClient {
             this.hello = hello;
         }
 
-        void await(Duration timeout) throws IOException {
-            long end = System.nanoTime() + timeout.toNanos();
+        void await(Environment environment, Duration timeout) throws IOException {
+            long end = environment.nanoTime() + timeout.toNanos();
             VoterStatus status = status();
             while (!status.canDecide()) {
-                if (System.nanoTime() - end >= 0) {
+                if (environment.nanoTime() - end >= 0) {
                     throw new IOException(problem(status, timeout));
                 }
                 try {
-                    Thread.sleep(PAUSE_MILLIS);
+                    environment.sleep(PAUSE_NANOS);
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     throw new IOException("interrupted", e);

@@ -1,6 +1,7 @@
 package dev.handover.replication.internal.calls;
 
 import dev.handover.OverloadedException;
+import dev.handover.internal.Mutex;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.threads.Answer;
 import dev.handover.replication.internal.threads.NodeLoop;
@@ -92,6 +93,8 @@ public final class Applier extends Worker implements Answer.Source {
 
     private final NodeLoop loop;
     private final SpareThreads spare;
+    /** Held by a thread that runs a task after this one has ended. */
+    private final Mutex afterEnd = new Mutex(environment);
     /** Event loops that have answers in the present batch. */
     private final Queue<EventLoopPort> answered = new ConcurrentLinkedQueue<>();
     /** Questions that were processed once and wait until the state is fresh enough. */
@@ -100,16 +103,16 @@ public final class Applier extends Worker implements Answer.Source {
     private volatile @Nullable Results giving;
 
     private volatile boolean mayTakeLong;
-    private volatile long mistakeLoggedNanos = System.nanoTime() - MISTAKE_EVERY_NANOS - 1;
+    private volatile long mistakeLoggedNanos = environment.nanoTime() - MISTAKE_EVERY_NANOS - 1;
 
     /** The last results that {@link #relieve} has passed to other threads. Used only by the thread that calls it. */
     private @Nullable Results spared;
 
     /** Creates the thread, which also runs tasks of the event loop that result from applying. */
     public Applier(String name, NodeLoop loop) {
-        super(name, true);
+        super(loop.environment(), name, true);
         this.loop = loop;
-        spare = new SpareThreads(name + "-spare");
+        spare = new SpareThreads(environment, name + "-spare");
     }
 
     /**
@@ -118,8 +121,11 @@ public final class Applier extends Worker implements Answer.Source {
      */
     public void run(Runnable task) {
         if (!tryRun(task)) {
-            synchronized (this) {
+            afterEnd.lock();
+            try {
                 task.run();
+            } finally {
+                afterEnd.unlock();
             }
         }
     }
@@ -193,7 +199,7 @@ public final class Applier extends Worker implements Answer.Source {
                             + Thread.currentThread().getName()
                             + " runs state machines and completes futures, so it must not wait for a future of the same node:"
                             + " the answer could not come. What was submitted goes on. Chain the next step with thenCompose, or wait in a stage on an executor of your own (thenApplyAsync)");
-            long now = System.nanoTime();
+            long now = environment.nanoTime();
             if (now - mistakeLoggedNanos > MISTAKE_EVERY_NANOS) {
                 // The caller may ignore the future that has the exception.
                 mistakeLoggedNanos = now;
@@ -235,11 +241,11 @@ public final class Applier extends Worker implements Answer.Source {
     }
 
     private void refuseIfLate(Question question, boolean forGood) {
-        if (!question.isOver() && (forGood || System.nanoTime() - question.deadlineNanos() >= 0)) {
+        if (!question.isOver() && (forGood || environment.nanoTime() - question.deadlineNanos() >= 0)) {
             spare.run(
                     () -> question.fail(
                             new OverloadedException(
-                                    "thread " + thread().getName()
+                                    "thread " + thread().name()
                                             + (forGood ? " has ended" : " is held up by a state machine or a callback")
                                             + ", so this replica cannot answer; ask another node, or try again. The log of this node has the callback's stack")));
         }

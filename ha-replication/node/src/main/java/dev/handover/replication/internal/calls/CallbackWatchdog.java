@@ -1,12 +1,13 @@
 package dev.handover.replication.internal.calls;
 
 import dev.handover.event.EventBus;
+import dev.handover.internal.Environment;
+import dev.handover.internal.ManagedThread;
 import dev.handover.logging.Loggers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,21 +24,65 @@ public final class CallbackWatchdog {
 
     private static final Logger LOG = Loggers.of(CallbackWatchdog.class);
     private static final long EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final List<CallbackWatchdog> ALL = new CopyOnWriteArrayList<>();
     private static final Consumer<CallbackWatchdog> LOOK = CallbackWatchdog::lookGuarded;
-    private static @Nullable Thread thread; // guarded by ALL
 
+    /** The watchdogs of one process, and their thread. */
+    private static final class All {
+        private final Environment environment;
+        private final List<CallbackWatchdog> watchdogs = new CopyOnWriteArrayList<>();
+        private @Nullable ManagedThread thread; // guarded by this
+
+        All(Environment environment) {
+            this.environment = environment;
+        }
+
+        synchronized void add(CallbackWatchdog watchdog) {
+            watchdogs.add(watchdog);
+            if (thread == null) {
+                thread = environment.newLoop("handover-callback-watch", this::turn);
+                thread.start();
+            }
+        }
+
+        synchronized void remove(CallbackWatchdog watchdog) {
+            watchdogs.remove(watchdog);
+            if (thread != null) {
+                thread.wake();
+            }
+        }
+
+        private long turn() {
+            try {
+                watchdogs.forEach(LOOK);
+            } catch (OutOfMemoryError e) {
+                // There may be enough memory at the next check.
+            }
+            synchronized (this) {
+                if (watchdogs.isEmpty()) {
+                    thread = null;
+                    return ManagedThread.END;
+                }
+            }
+            return EVERY_NANOS;
+        }
+    }
+
+    private final Environment environment;
+    private final All all;
     private final Applier applier;
     private final EventBus events;
     private final long patienceNanos;
 
     // Used only by the watching thread.
     private long steps;
-    private long lookedNanos = System.nanoTime();
+    private long lookedNanos;
     private long heldUpNanos;
     private boolean logged;
 
     public CallbackWatchdog(Applier applier, EventBus events, Duration commandTimeout) {
+        environment = applier.environment();
+        all = environment.shared(All.class, All::new);
+        lookedNanos = environment.nanoTime();
         this.applier = applier;
         this.events = events;
         Duration quarter = commandTimeout.dividedBy(4); // so that timeouts are kept while the applier is blocked
@@ -45,46 +90,19 @@ public final class CallbackWatchdog {
     }
 
     public void start() {
-        synchronized (ALL) {
-            ALL.add(this);
-            if (thread == null) {
-                thread = new Thread(CallbackWatchdog::run, "handover-callback-watch");
-                thread.setDaemon(true);
-                thread.start();
-            }
-        }
+        all.add(this);
     }
 
     /** Stops watching. Calling it twice has no effect. */
     public void end() {
-        synchronized (ALL) {
-            ALL.remove(this);
-            LockSupport.unpark(thread);
-        }
-    }
-
-    private static void run() {
-        while (true) {
-            try {
-                ALL.forEach(LOOK);
-            } catch (OutOfMemoryError e) {
-                // There may be enough memory at the next check.
-            }
-            synchronized (ALL) {
-                if (ALL.isEmpty()) {
-                    thread = null;
-                    return;
-                }
-            }
-            LockSupport.parkNanos(ALL, EVERY_NANOS);
-        }
+        all.remove(this);
     }
 
     private void lookGuarded() {
         try {
-            look(System.nanoTime());
+            look(environment.nanoTime());
         } catch (RuntimeException | Error e) {
-            String name = applier.thread().getName();
+            String name = applier.thread().name();
             Loggers.failure(LOG, Level.ERROR, "Defect: callbacks of thread {} are not watched", name, e);
         }
     }
@@ -99,7 +117,7 @@ public final class CallbackWatchdog {
         long now = applier.steps();
         if (now != steps || !applier.isAtWork() || !applier.thread().isAlive()) {
             if (logged) {
-                LOG.info("Thread {} goes on after {} ms", applier.thread().getName(), heldUpNanos / 1_000_000);
+                LOG.info("Thread {} goes on after {} ms", applier.thread().name(), heldUpNanos / 1_000_000);
             }
             steps = now;
             heldUpNanos = 0;
@@ -112,11 +130,11 @@ public final class CallbackWatchdog {
         if (heldUpNanos >= LONG.toNanos() && !logged && !applier.mayTakeLong()) {
             logged = true;
             Throwable stack =
-                    new Throwable("the stack of thread " + applier.thread().getName());
-            stack.setStackTrace(applier.thread().getStackTrace());
+                    new Throwable("the stack of thread " + applier.thread().name());
+            stack.setStackTrace(applier.thread().stackTrace());
             LOG.warn(
                     "Thread {} has been in the same state machine or callback for {} ms. All groups of this node wait for it: nothing is applied, read or answered here. Move long work and waiting to an executor of your own",
-                    applier.thread().getName(),
+                    applier.thread().name(),
                     heldUpNanos / 1_000_000,
                     stack);
         }

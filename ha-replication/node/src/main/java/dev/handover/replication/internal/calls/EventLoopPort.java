@@ -1,15 +1,17 @@
 package dev.handover.replication.internal.calls;
 
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.CommandCallback;
 import dev.handover.replication.internal.threads.Answer;
 import dev.handover.replication.internal.threads.NodeLoop;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,6 +32,7 @@ public final class EventLoopPort implements Answer.Source {
      */
     public static final int PORTION = 512;
 
+    private final Environment environment;
     private final NodeLoop loop;
     private final Applier applier;
     private final Executor eventLoop;
@@ -49,6 +52,7 @@ public final class EventLoopPort implements Answer.Source {
     private int filled;
 
     public EventLoopPort(NodeLoop loop, Applier applier, Executor eventLoop) {
+        environment = loop.environment();
         this.loop = loop;
         this.applier = applier;
         this.eventLoop = eventLoop;
@@ -129,9 +133,19 @@ public final class EventLoopPort implements Answer.Source {
     }
 
     @Override
+    public Environment environment() {
+        return environment;
+    }
+
+    /** Returns whether a thread identifies the event loop between its tasks. A simulation lends threads to any task. */
+    private boolean keepsItsThread() {
+        return environment == Environment.SYSTEM;
+    }
+
+    @Override
     public void checkMayWait() {
         applier.checkMayWait();
-        if (thread == null) {
+        if (thread == null && keepsItsThread()) {
             findThread();
         }
         if (Thread.currentThread() == thread) {
@@ -147,17 +161,17 @@ public final class EventLoopPort implements Answer.Source {
      */
     private void findThread() {
         Thread asking = Thread.currentThread();
-        CountDownLatch found = new CountDownLatch(1);
+        CompletableFuture<Boolean> found = new CompletableFuture<>();
         run(eventLoop, () -> {
             if (Thread.currentThread() != asking) { // otherwise, the executor runs tasks on the calling thread
                 thread = Thread.currentThread();
             }
-            found.countDown();
+            found.complete(true);
         });
         try {
-            if (!found.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-                thread = asking;
-            }
+            environment.get(found, PATIENCE_SECONDS, TimeUnit.SECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            thread = asking;
         } catch (InterruptedException e) {
             asking.interrupt(); // ends the wait that follows
         }
@@ -183,6 +197,9 @@ public final class EventLoopPort implements Answer.Source {
             if (callback != null) { // never null
                 call(callback, (byte[]) now[i + 1], (Throwable) now[i + 2]);
             }
+        }
+        if (!keepsItsThread()) {
+            thread = null;
         }
         Arrays.fill(now, 0, end, null);
         synchronized (this) {

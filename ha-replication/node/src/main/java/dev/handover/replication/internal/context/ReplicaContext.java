@@ -14,7 +14,6 @@ import dev.handover.replication.internal.values.StoreProblem;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.storage.LogStore;
-import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
@@ -94,7 +93,7 @@ public interface ReplicaContext {
     }
 
     default void tellSnapshot(HaEvent.SnapshotStep step, long index, long bytes, String detail) {
-        publish(new HaEvent.Snapshot(Instant.now(), self().node(), group(), step, index, bytes, detail));
+        publish(new HaEvent.Snapshot(environment().now(), self().node(), group(), step, index, bytes, detail));
     }
 
     // ---- the event loop

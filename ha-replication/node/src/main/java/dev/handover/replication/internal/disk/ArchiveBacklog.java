@@ -1,7 +1,7 @@
 package dev.handover.replication.internal.disk;
 
 import dev.handover.replication.storage.LogStore;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -20,7 +20,7 @@ final class ArchiveBacklog {
     }
 
     private final long mostBytes;
-    private final Map<LogWrites, Kept> kept = new HashMap<>();
+    private final Map<LogWrites, Kept> kept = new LinkedHashMap<>();
     private boolean hasRoom;
 
     ArchiveBacklog(long mostBytes) {
@@ -69,7 +69,7 @@ final class ArchiveBacklog {
     /** Returns the logs that can be shortened now, with the first entry that their replicas need. Call it regularly. */
     Map<LogWrites, Long> look(boolean hasRoomNow) {
         hasRoom = hasRoomNow;
-        Map<LogWrites, Long> shorter = new HashMap<>();
+        Map<LogWrites, Long> shorter = new LinkedHashMap<>();
         kept.forEach((log, one) -> {
             if (first(log, one) > one.first) {
                 shorter.put(log, one.wanted);

@@ -3,6 +3,7 @@ package dev.handover.replication.internal.disk;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
+import dev.handover.internal.Environment;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -19,8 +20,14 @@ import org.jspecify.annotations.Nullable;
 final class DirectoryCheck {
     private static final long EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    private final Environment environment;
     private final Set<LogWrites> volumes = new LinkedHashSet<>();
-    private long lookedNanos = System.nanoTime();
+    private long lookedNanos;
+
+    DirectoryCheck(Environment environment) {
+        this.environment = environment;
+        lookedNanos = environment.nanoTime();
+    }
 
     void add(LogWrites volume) {
         volumes.add(volume);
@@ -46,11 +53,11 @@ final class DirectoryCheck {
     }
 
     /** Returns the message for the operator if this log would not be found at the next start; normally empty. */
-    static Optional<String> absence(LogWrites volume) {
+    Optional<String> absence(LogWrites volume) {
         return volume.store().absence().map(what -> explained(what, volume.replica()));
     }
 
-    private static String explained(String what, LogWrites.Owner replica) {
+    private String explained(String what, LogWrites.Owner replica) {
         Configuration configuration = replica.standing().configuration();
         return "The data directory was deleted, moved or replaced, or its volume was unmounted, while this replica was running: "
                 + what
@@ -58,7 +65,8 @@ final class DirectoryCheck {
                 + remedy(configuration, replica.self());
     }
 
-    private static String remedy(@Nullable Configuration configuration, ReplicaId self) {
+    private String remedy(@Nullable Configuration configuration, ReplicaId self) {
+        long pid = environment == Environment.SYSTEM ? ProcessHandle.current().pid() : 0;
         List<NodeId> others = configuration == null
                 ? List.of()
                 : configuration.inSync().stream()
@@ -67,7 +75,7 @@ final class DirectoryCheck {
                         .toList();
         return others.isEmpty()
                 ? "If it was deleted, no other replica is known to be in sync: as long as this process runs, Linux still has the deleted files in /proc/"
-                        + ProcessHandle.current().pid() + "/fd; copy them from there before it ends"
+                        + pid + "/fd; copy them from there before it ends"
                 : "If it was deleted, restart the process when another node leads the group (ha-admin status): it is"
                         + " rebuilt from its peers (in sync: " + others + ")";
     }

@@ -69,23 +69,23 @@ public final class DiskWriter extends Worker {
     private final List<LogWrites> waiting = new ArrayList<>();
     private final List<LogWrites> unsealed = new ArrayList<>();
 
-    private long lookedForRoomNanos = System.nanoTime() - LOOK_FOR_ROOM_NANOS;
+    private long lookedForRoomNanos = environment.nanoTime() - LOOK_FOR_ROOM_NANOS;
     private volatile Optional<String> spaceProblem = Optional.empty();
 
     private final NodeLoop loop;
     private final ParallelSync forces;
     private final Journals journals;
     private final JournaledLogs journaled;
-    private final DirectoryCheck directories = new DirectoryCheck();
+    private final DirectoryCheck directories = new DirectoryCheck(environment);
     private final ArchiveBacklog backlog;
 
     /** @param backlogBytes size limit for log entries that are kept only until they are archived */
     public DiskWriter(String name, NodeLoop loop, Journals journals, long backlogBytes) {
-        super(name);
+        super(loop.environment(), name);
         backlog = new ArchiveBacklog(backlogBytes);
-        forces = new ParallelSync(name);
+        forces = new ParallelSync(environment, name);
         this.journals = journals;
-        journaled = new JournaledLogs(new NodeJournal(name, journals, this::tryRun));
+        journaled = new JournaledLogs(environment, new NodeJournal(environment, name, journals, this::tryRun));
         this.loop = loop;
     }
 
@@ -260,7 +260,7 @@ public final class DiskWriter extends Worker {
 
     @Override
     public long afterBatch(boolean any) {
-        long began = System.nanoTime();
+        long began = environment.nanoTime();
         int files = 1;
         if (waiting.size() > 1) {
             files = forceRound();
@@ -270,7 +270,7 @@ public final class DiskWriter extends Worker {
             finish(volume);
         }
         waiting.clear();
-        long now = System.nanoTime();
+        long now = environment.nanoTime();
         if (unsyncedBytes > 0) {
             syncTimes.add(now - began, files, unsyncedBytes);
             unsyncedBytes = 0;
@@ -390,7 +390,7 @@ public final class DiskWriter extends Worker {
      * for too long. Returns the time in nanoseconds until there is something to seal.
      */
     private long sealQuietOnes() {
-        long now = System.nanoTime();
+        long now = environment.nanoTime();
         long after = hasTasks() ? SEAL_AT_THE_LATEST_NANOS : SEAL_AFTER_NANOS;
         long least = Long.MAX_VALUE;
         for (Iterator<LogWrites> all = unsealed.iterator(); all.hasNext(); ) {
@@ -449,7 +449,7 @@ public final class DiskWriter extends Worker {
             volume.store.force();
             if (volume.unforced) {
                 volume.unforced = false;
-                volume.forcedAtNanos = System.nanoTime();
+                volume.forcedAtNanos = environment.nanoTime();
             }
             journaled.segmentSynced(volume);
         } catch (IOException | RuntimeException | Error e) {
@@ -500,7 +500,8 @@ public final class DiskWriter extends Worker {
         }
         end(
                 volume,
-                DirectoryCheck.absence(volume)
+                directories
+                        .absence(volume)
                         .<Event>map(Event.DataLost::new)
                         .orElseGet(() -> e instanceof OutOfMemoryError
                                 ? new Event.DataLost(

@@ -1,5 +1,6 @@
 package dev.handover.replication.internal.disk;
 
+import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.storage.Journal;
@@ -42,6 +43,7 @@ public final class JournaledLogs {
     /** Time without writes after which the journal is sealed. */
     private static final long SEAL_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    private final Environment environment;
     private final NodeJournal journal;
 
     /**
@@ -61,7 +63,8 @@ public final class JournaledLogs {
 
     private long journalForcedAtNanos;
 
-    JournaledLogs(NodeJournal journal) {
+    JournaledLogs(Environment environment, NodeJournal journal) {
+        this.environment = environment;
         this.journal = journal;
     }
 
@@ -246,7 +249,7 @@ public final class JournaledLogs {
     void force() {
         try {
             Objects.requireNonNull(journal.current(), "the journal").force();
-            long now = System.nanoTime();
+            long now = environment.nanoTime();
             for (LogWrites volume : inFrame) {
                 volume.unforced = false;
                 volume.forcedAtNanos = now;
@@ -273,7 +276,7 @@ public final class JournaledLogs {
         if (present == null || present.isSealed()) {
             return Long.MAX_VALUE;
         }
-        long left = journalForcedAtNanos + SEAL_AFTER_NANOS - System.nanoTime();
+        long left = journalForcedAtNanos + SEAL_AFTER_NANOS - environment.nanoTime();
         if (left > 0) {
             return left;
         }

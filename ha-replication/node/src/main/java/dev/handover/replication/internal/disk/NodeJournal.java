@@ -1,5 +1,7 @@
 package dev.handover.replication.internal.disk;
 
+import dev.handover.internal.Environment;
+import dev.handover.internal.ManagedThread;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.storage.Journal;
@@ -17,19 +19,22 @@ import org.slf4j.Logger;
 public final class NodeJournal {
     private static final Logger LOG = Loggers.of(NodeJournal.class);
     private static final long TRY_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final long STOP_MILLIS = 2_000;
+    private static final long STOP_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    private final Environment environment;
     private final String name;
     private final Journals journals;
     /** Runs a task on the disk thread; returns false if that thread has ended. */
     private final Predicate<Runnable> run;
 
     private @Nullable Journal current;
-    private volatile @Nullable Thread maker;
+    private volatile @Nullable ManagedThread maker;
     private volatile boolean closed;
-    private volatile long notBeforeNanos = System.nanoTime();
+    private volatile long notBeforeNanos;
 
-    NodeJournal(String name, Journals journals, Predicate<Runnable> run) {
+    NodeJournal(Environment environment, String name, Journals journals, Predicate<Runnable> run) {
+        this.environment = environment;
+        notBeforeNanos = environment.nanoTime();
         this.name = name;
         this.journals = journals;
         this.run = run;
@@ -43,11 +48,10 @@ public final class NodeJournal {
 
     /** Begins to create a journal, because many logs are being written, unless there is one. */
     void want() {
-        if (current != null || maker != null || System.nanoTime() - notBeforeNanos < 0) {
+        if (current != null || maker != null || environment.nanoTime() - notBeforeNanos < 0) {
             return;
         }
-        Thread thread = new Thread(this::make, name + "-journal");
-        thread.setDaemon(true);
+        ManagedThread thread = environment.newThread(name + "-journal", this::make);
         maker = thread;
         thread.start();
     }
@@ -67,7 +71,7 @@ public final class NodeJournal {
             if (!closed) {
                 LOG.warn("{} has no journal, so each of its logs is forced for itself: {}", name, IoErrors.reason(e));
             }
-            notBeforeNanos = System.nanoTime() + TRY_AGAIN_NANOS;
+            notBeforeNanos = environment.nanoTime() + TRY_AGAIN_NANOS;
             maker = null;
         }
     }
@@ -104,9 +108,9 @@ public final class NodeJournal {
         try {
             closed = true;
             journals.close(); // makes the creating thread end soon
-            Thread making = maker;
+            ManagedThread making = maker;
             if (making != null) {
-                making.join(STOP_MILLIS);
+                making.join(STOP_NANOS);
             }
         } catch (IOException e) {
             LOG.warn("{} could not give up the lock of its journals: {}", name, IoErrors.reason(e));

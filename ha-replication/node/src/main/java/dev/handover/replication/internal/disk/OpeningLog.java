@@ -4,9 +4,9 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.StorageFinding;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.storage.OpeningListener;
-import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -19,14 +19,18 @@ public final class OpeningLog implements OpeningListener {
     private static final Logger LOG = Loggers.of("replication");
     private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private final Environment environment;
     private final GroupId group;
     private final NodeId node;
     private final Consumer<HaEvent> events;
     private final String label;
-    private final long begun = System.nanoTime();
-    private long told = begun;
+    private final long begun;
+    private long told;
 
-    public OpeningLog(GroupId group, NodeId node, Consumer<HaEvent> events) {
+    public OpeningLog(Environment environment, GroupId group, NodeId node, Consumer<HaEvent> events) {
+        this.environment = environment;
+        begun = environment.nanoTime();
+        told = begun;
         this.group = group;
         this.node = node;
         this.events = events;
@@ -35,7 +39,7 @@ public final class OpeningLog implements OpeningListener {
 
     @Override
     public void progress(long bytes, long ofBytes) {
-        long now = System.nanoTime();
+        long now = environment.nanoTime();
         if (now - told >= EVERY_NANOS) {
             told = now;
             LOG.info(
@@ -75,6 +79,6 @@ public final class OpeningLog implements OpeningListener {
     }
 
     private void found(StorageFinding finding, String message) {
-        events.accept(new HaEvent.Storage(Instant.now(), node, group, finding, message));
+        events.accept(new HaEvent.Storage(environment.now(), node, group, finding, message));
     }
 }

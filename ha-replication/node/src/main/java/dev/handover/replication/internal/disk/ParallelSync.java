@@ -1,15 +1,15 @@
 package dev.handover.replication.internal.disk;
 
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
@@ -25,19 +25,14 @@ final class ParallelSync {
     static final int AT_ONCE = 16;
 
     private static final Logger LOG = Loggers.of(ParallelSync.class);
-    private static final long IDLE_SECONDS = 5;
+    private static final Duration IDLE = Duration.ofSeconds(5);
 
-    private final ThreadPoolExecutor helpers;
+    private final Environment environment;
+    private final ExecutorService helpers;
 
-    ParallelSync(String name) {
-        AtomicInteger number = new AtomicInteger();
-        helpers = new ThreadPoolExecutor(
-                AT_ONCE - 1, AT_ONCE - 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, name + "-" + number.incrementAndGet());
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        helpers.allowCoreThreadTimeOut(true);
+    ParallelSync(Environment environment, String name) {
+        this.environment = environment;
+        helpers = environment.newPool(name, AT_ONCE - 1, IDLE);
     }
 
     /**
@@ -53,20 +48,19 @@ final class ParallelSync {
             try {
                 helpers.execute(round);
             } catch (OutOfMemoryError e) { // no more threads can be created: less parallelism
-                Loggers.failure(LOG, Level.WARN, "Only {} threads sync logs", helpers.getPoolSize() + 1, e);
+                Loggers.failure(LOG, Level.WARN, "Only {} threads sync logs", helper, e);
                 break;
             }
         }
         int ended = 0;
         while (round.doNext()) {
-            while (round.ended.tryAcquire()) {
-                then.accept(round.takeEnded());
+            for (T item = round.done.poll(); item != null; item = round.done.poll()) {
+                then.accept(item);
                 ended++;
             }
         }
         for (; ended < items.size(); ended++) {
-            round.ended.acquireUninterruptibly();
-            then.accept(round.takeEnded());
+            then.accept(round.awaitDone());
         }
     }
 
@@ -75,12 +69,12 @@ final class ParallelSync {
         helpers.shutdown();
     }
 
-    private static final class Round<T> implements Runnable {
+    private final class Round<T> implements Runnable {
         private final List<T> items;
         private final Consumer<T> work;
         private final AtomicInteger next = new AtomicInteger();
         private final Queue<T> done = new ConcurrentLinkedQueue<>();
-        private final Semaphore ended = new Semaphore(0);
+        private volatile @Nullable Thread waiter;
 
         Round(List<T> items, Consumer<T> work) {
             this.items = items;
@@ -98,15 +92,27 @@ final class ParallelSync {
                 work.accept(item);
             } finally {
                 done.add(item);
-                ended.release();
+                Thread waiting = waiter;
+                if (waiting != null) {
+                    environment.unpark(waiting);
+                }
             }
             return true;
         }
 
-        T takeEnded() {
+        /** Waits for the next item whose work is done. An interrupt stays pending. */
+        T awaitDone() {
+            boolean interrupted = false;
+            waiter = Thread.currentThread(); // before the check, so that a later item wakes it
             T item = done.poll();
-            if (item == null) {
-                throw new IllegalStateException("ended was counted and nothing has ended");
+            while (item == null) {
+                environment.park(Environment.FOREVER);
+                interrupted |= Thread.interrupted();
+                item = done.poll();
+            }
+            waiter = null;
+            if (interrupted) {
+                Thread.currentThread().interrupt();
             }
             return item;
         }

@@ -5,9 +5,9 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
+import dev.handover.internal.Environment;
 import dev.handover.replication.transport.Hello;
 import dev.handover.replication.transport.Transport;
-import dev.handover.timing.Timers;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.List;
@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class HistorySearch {
     private static final long MEMBERS_SECONDS = 2;
 
+    private final Environment environment;
     private final NodeId self;
     private final Transport transport;
     private final ConfigurationStore store;
@@ -48,11 +49,13 @@ public final class HistorySearch {
      * @param hasEnded whether the process of a node has certainly ended
      */
     public HistorySearch(
+            Environment environment,
             NodeId self,
             Transport transport,
             ConfigurationStore store,
             Collection<Hello> connected,
             Predicate<NodeId> hasEnded) {
+        this.environment = environment;
         this.self = self;
         this.transport = transport;
         this.store = store;
@@ -69,7 +72,8 @@ public final class HistorySearch {
     public CompletableFuture<SortedSet<NodeId>> holders(GroupId group) {
         return hasMembers.isDone()
                 ? search(group)
-                : Timers.SHARED
+                : environment
+                        .timers()
                         .orTimeout(hasMembers.copy(), MEMBERS_SECONDS, TimeUnit.SECONDS)
                         .thenCompose(known -> search(group));
     }
@@ -98,7 +102,7 @@ public final class HistorySearch {
                 .thenApply(done -> {
                     SortedSet<NodeId> holders = new TreeSet<>();
                     answers.forEach((node, holds) -> {
-                        if (holds.join()) {
+                        if (environment.join(holds)) {
                             holders.add(node);
                         }
                     });

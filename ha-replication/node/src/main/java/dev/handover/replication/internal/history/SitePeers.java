@@ -5,6 +5,7 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VersionedConfiguration;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.values.OtherSite;
 import dev.handover.replication.protocol.Message;
@@ -13,7 +14,7 @@ import dev.handover.replication.site.SiteCodec;
 import dev.handover.replication.site.SiteMessage;
 import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Transport;
-import dev.handover.timing.Timers;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +23,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -45,11 +45,13 @@ public final class SitePeers {
     private static final Logger LOG = Loggers.of(SitePeers.class);
     private static final UUID NO_LOG = new UUID(0, 0);
     private static final long ASK_MILLIS = 100;
+    private static final Duration READER_IDLE = Duration.ofMinutes(1);
 
     /** A question about a group without a running replica, and the answers so far. */
     private record Inquiry(
             Map<NodeId, Report> answers, Predicate<Report> suffices, CompletableFuture<Optional<Report>> result) {}
 
+    private final Environment environment;
     private final NodeId self;
     private final OtherSite setting;
     private final Transport transport;
@@ -60,22 +62,25 @@ public final class SitePeers {
     private final Map<GroupId, End> ends = new ConcurrentHashMap<>();
     private final Map<Long, Inquiry> inquiries = new ConcurrentHashMap<>();
     /** Negative, so that no link takes an answer for its own. */
-    private final AtomicLong lastId = new AtomicLong(-(UUID.randomUUID().getLeastSignificantBits() >>> 2));
+    private final AtomicLong lastId;
     /** Reads of the store for other nodes that are under way, so that each question has at most one. */
     private final Set<String> reading = ConcurrentHashMap.newKeySet();
 
     private volatile boolean isSilent;
 
-    public SitePeers(NodeId self, OtherSite setting, Transport transport, ConfigurationStore store) {
+    public SitePeers(
+            Environment environment, NodeId self, OtherSite setting, Transport transport, ConfigurationStore store) {
+        this.environment = environment;
+        lastId = new AtomicLong(-(environment.randomUuid().getLeastSignificantBits() >>> 2));
         this.self = self;
         this.setting = setting;
         this.transport = transport;
         this.store = store;
-        reader = Executors.newSingleThreadExecutor(task -> {
-            Thread thread = new Thread(task, "handover-" + self + "-site");
-            thread.setDaemon(true);
-            return thread;
-        });
+        reader = environment.newPool("handover-" + self + "-site", 1, READER_IDLE);
+    }
+
+    Environment environment() {
+        return environment;
     }
 
     public OtherSite setting() {
@@ -201,7 +206,9 @@ public final class SitePeers {
         }
         SiteMessage ask = new SiteMessage.Ask(id, SiteMessage.Wish.INQUIRY, Report.ofStore(setting.second(), null));
         connected.forEach(node -> send(node, group, ask));
-        Timers.SHARED.after(ASK_MILLIS, TimeUnit.MILLISECONDS, () -> ask(group, id, inquiry, leftMillis - ASK_MILLIS));
+        environment
+                .timers()
+                .after(ASK_MILLIS, TimeUnit.MILLISECONDS, () -> ask(group, id, inquiry, leftMillis - ASK_MILLIS));
     }
 
     private static Optional<Report> best(Inquiry inquiry) {

@@ -5,17 +5,16 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VersionedConfiguration;
+import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.protocol.RecoveredReplica;
 import dev.handover.replication.site.Report;
 import dev.handover.replication.site.Turns;
-import dev.handover.timing.Timers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -37,6 +36,7 @@ public final class SiteReturn {
 
     private static final long AGAIN_MILLIS = 200;
 
+    private final Environment environment;
     private final NodeId self;
     private final SitePeers peers;
     private final ConfigurationStore store;
@@ -46,6 +46,7 @@ public final class SiteReturn {
     private volatile boolean storeIsSilent;
 
     SiteReturn(NodeId self, SitePeers peers, ConfigurationStore store) {
+        environment = peers.environment();
         this.self = self;
         this.peers = peers;
         this.store = store;
@@ -64,7 +65,7 @@ public final class SiteReturn {
         CompletableFuture<Optional<Report>> asked = inquire(group, log.highestEpoch());
         Optional<VersionedConfiguration> found = null;
         try {
-            found = storeIsSilent ? null : store.read(group).get(STORE_MILLIS, TimeUnit.MILLISECONDS);
+            found = storeIsSilent ? null : environment.get(store.read(group), STORE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             storeIsSilent = true;
             LOG.info("[{} {}] asks only the other site which site leads: {}", group, self, IoErrors.reason(e));
@@ -77,8 +78,9 @@ public final class SiteReturn {
         if (found == null) {
             why = LeftLogs.noted(directory, log);
             if (why == null) { // a connection may have been made since the first question
-                other = asked.join()
-                        .or(() -> inquire(group, log.highestEpoch()).join())
+                other = environment
+                        .join(asked)
+                        .or(() -> environment.join(inquire(group, log.highestEpoch())))
                         .orElse(null);
                 why = other == null ? null : LeftLogs.why(log, other);
             }
@@ -86,7 +88,7 @@ public final class SiteReturn {
             return null; // the core refuses the log
         } else {
             Configuration now = found.get().configuration();
-            other = now.followsOtherSite() ? null : asked.join().orElse(null);
+            other = now.followsOtherSite() ? null : environment.join(asked).orElse(null);
             why = LeftLogs.why(log, now, other);
         }
         if (why != null && other != null && other.serves()) {
@@ -132,17 +134,20 @@ public final class SiteReturn {
                 return store.read(group); // it may have changed during the inquiry
             }
             winners.put(group, other.get());
-            Configuration next = Turns.left(now, other.get(), UUID.randomUUID(), UUID.randomUUID());
+            Configuration next = Turns.left(now, other.get(), environment.randomUuid(), environment.randomUuid());
             return store.compareAndSet(group, stored.version(), next).thenCompose(outcome -> readAgain());
         });
     }
 
-    private static CompletableFuture<Optional<VersionedConfiguration>> readAgain() {
+    private CompletableFuture<Optional<VersionedConfiguration>> readAgain() {
         CompletableFuture<Optional<VersionedConfiguration>> failing = new CompletableFuture<>();
-        Timers.SHARED.after(
-                AGAIN_MILLIS,
-                TimeUnit.MILLISECONDS,
-                () -> failing.completeExceptionally(new IOException("it is being changed to follow the other site")));
+        environment
+                .timers()
+                .after(
+                        AGAIN_MILLIS,
+                        TimeUnit.MILLISECONDS,
+                        () -> failing.completeExceptionally(
+                                new IOException("it is being changed to follow the other site")));
         return failing;
     }
 }

@@ -6,14 +6,13 @@ import dev.handover.NodeId;
 import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VersionedConfiguration;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.site.Report;
 import dev.handover.replication.site.Turns;
-import dev.handover.timing.Timers;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,6 +29,7 @@ public final class SiteStart {
     private static final long INQUIRY_MILLIS = 1000;
     private static final long AGAIN_MILLIS = 200;
 
+    private final Environment environment;
     private final NodeId self;
     private final SitePeers peers;
     private final ConfigurationStore store;
@@ -37,6 +37,7 @@ public final class SiteStart {
     private final SiteReturn siteReturn;
 
     public SiteStart(NodeId self, SitePeers peers, ConfigurationStore store) {
+        environment = peers.environment();
         this.self = self;
         this.peers = peers;
         this.store = store;
@@ -71,11 +72,11 @@ public final class SiteStart {
                 if (!obstacle.equals(before)) {
                     LOG.warn("[{} {}] {}", group, self, obstacle);
                 }
-                return Timers.SHARED.orTimeout(new CompletableFuture<>(), AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+                return environment.timers().orTimeout(new CompletableFuture<>(), AGAIN_MILLIS, TimeUnit.MILLISECONDS);
             } else if (!other.leads()) {
                 return store.read(group); // another node may have created it meanwhile
             }
-            Configuration first = Turns.first(other, UUID.randomUUID(), UUID.randomUUID());
+            Configuration first = Turns.first(other, environment.randomUuid(), environment.randomUuid());
             return store.compareAndSet(group, ConfigurationStore.NOT_EXISTING, first)
                     .thenCompose(outcome -> store.read(group))
                     .thenApply(found -> Optional.of(found.orElseThrow())); // none would make the core create it
@@ -120,7 +121,8 @@ public final class SiteStart {
                         throw new IllegalArgumentException("this site has led after the other one, which gives way"
                                 + " by itself; switch back afterwards with 'ha-admin site switch'");
                     }
-                    Configuration next = Turns.left(now.configuration(), other, UUID.randomUUID(), UUID.randomUUID());
+                    Configuration next =
+                            Turns.left(now.configuration(), other, environment.randomUuid(), environment.randomUuid());
                     return store.compareAndSet(group, now.version(), next);
                 })
                 .thenCompose(outcome -> outcome)

@@ -13,7 +13,6 @@ import dev.handover.coordination.MemberAttributes;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.internal.threads.Answer;
 import dev.handover.replication.internal.values.Standing;
-import dev.handover.timing.Timers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,12 +53,15 @@ public final class NodeDrain {
         waiters.add(waiter);
         CompletableFuture<Void> time = new CompletableFuture<>();
         waiter.future.whenComplete((done, failure) -> time.complete(null)); // ends the timer
-        Timers.SHARED.orTimeout(time, timeout.toNanos(), TimeUnit.NANOSECONDS).whenComplete((ended, over) -> {
-            if (over != null) {
-                look(); // an event may have been dropped
-                refuse(waiter, timeout);
-            }
-        });
+        node.environment()
+                .timers()
+                .orTimeout(time, timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .whenComplete((ended, over) -> {
+                    if (over != null) {
+                        look(); // an event may have been dropped
+                        refuse(waiter, timeout);
+                    }
+                });
         node.drain(true).whenComplete((visible, failure) -> {
             if (failure == null) {
                 waiter.announced = true;

@@ -8,7 +8,6 @@ import dev.handover.coordination.NodeIdInUseException;
 import dev.handover.coordination.StoreDescription;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.transport.Hello;
-import dev.handover.timing.Timers;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collections;
@@ -72,7 +71,7 @@ public final class NodeIdCheck implements DuplicateCheck {
 
     @Override
     public CompletableFuture<Boolean> isRunning(Member other) {
-        return isRunning(other, System.nanoTime(), true);
+        return isRunning(other, node.environment().nanoTime(), true);
     }
 
     @Override
@@ -80,21 +79,23 @@ public final class NodeIdCheck implements DuplicateCheck {
         if (node.replicas().stream().anyMatch(replica -> replica.lineage() != null)) {
             return CompletableFuture.completedFuture(null); // this node has run before, so the other one is new
         }
-        return OtherApplication.of(other, node.configurationStore()).thenCompose(application -> {
-            if (!application.wouldBreak()) {
-                return CompletableFuture.completedFuture(null);
-            }
-            return isRunning(other)
-                    .thenCompose(runs -> runs
-                            ? CompletableFuture.failedFuture(new NodeIdInUseException(other, application.nodes()))
-                            : CompletableFuture.completedFuture(null));
-        });
+        return OtherApplication.of(node.environment(), other, node.configurationStore())
+                .thenCompose(application -> {
+                    if (!application.wouldBreak()) {
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    return isRunning(other)
+                            .thenCompose(runs -> runs
+                                    ? CompletableFuture.failedFuture(
+                                            new NodeIdInUseException(other, application.nodes()))
+                                    : CompletableFuture.completedFuture(null));
+                });
     }
 
     private CompletableFuture<Boolean> isRunning(Member other, long sinceNanos, boolean first) {
         InetSocketAddress address = InetSocketAddress.createUnresolved(other.host(), other.port());
         return node.transport().hasDuplicateAt(address).thenCompose(runs -> {
-            if (!runs || System.nanoTime() - sinceNanos > PATIENCE.toNanos()) {
+            if (!runs || node.environment().nanoTime() - sinceNanos > PATIENCE.toNanos()) {
                 return CompletableFuture.completedFuture(runs);
             }
             if (first) {
@@ -106,7 +107,8 @@ public final class NodeIdCheck implements DuplicateCheck {
                         other.port(),
                         other.logs().keySet());
             }
-            return Timers.SHARED
+            return node.environment()
+                    .timers()
                     .completeOnTimeout(
                             new CompletableFuture<@Nullable Void>(), null, ASK_AGAIN_MILLIS, TimeUnit.MILLISECONDS)
                     .thenCompose(waited -> isRunning(other, sinceNanos, false));
@@ -187,12 +189,12 @@ public final class NodeIdCheck implements DuplicateCheck {
 
     /** Notes that two processes with the same id were seen, by this node or because it was refused itself. */
     void seen(NodeId id, String detail) {
-        duplicates.put(id, new Sighting(detail, System.nanoTime()));
+        duplicates.put(id, new Sighting(detail, node.environment().nanoTime()));
     }
 
     /** Returns the ids that two running processes have used recently, with a description. */
     public SortedMap<NodeId, String> duplicates() {
-        long now = System.nanoTime();
+        long now = node.environment().nanoTime();
         duplicates.values().removeIf(sighting -> now - sighting.nanos() > REMEMBERED_NANOS);
         SortedMap<NodeId, String> all = new TreeMap<>();
         duplicates.forEach((id, sighting) -> all.put(id, sighting.detail()));

@@ -15,7 +15,9 @@ import dev.handover.coordination.Member;
 import dev.handover.coordination.MemberAttributes;
 import dev.handover.coordination.StoreDescription;
 import dev.handover.event.EventBus;
+import dev.handover.internal.ApplicationFutures;
 import dev.handover.internal.Environment;
+import dev.handover.internal.Mutex;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.StateMachine;
@@ -30,6 +32,7 @@ import dev.handover.replication.internal.site.ReplicaSite;
 import dev.handover.replication.internal.slowness.SlownessMonitor;
 import dev.handover.replication.internal.status.EventLog;
 import dev.handover.replication.internal.store.CommitAnswers;
+import dev.handover.replication.internal.threads.Answer;
 import dev.handover.replication.internal.threads.FatalErrorReport;
 import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.PauseDetector;
@@ -88,8 +91,8 @@ public final class NodeRuntime implements SlownessMonitor.Host {
     private final NodeLoop loop;
     private final DiskWriter disk;
     private final Applier applier;
-    private final StoreMonitor storeWatch = new StoreMonitor(this);
-    private final PauseDetector pauses = new PauseDetector(System.nanoTime(), System.currentTimeMillis());
+    private final StoreMonitor storeWatch;
+    private final PauseDetector pauses;
     private final CommitAnswers commitAnswers;
     private final NodeIdCheck idCheck = new NodeIdCheck(this);
     private final Peers peers;
@@ -99,13 +102,15 @@ public final class NodeRuntime implements SlownessMonitor.Host {
     private final @Nullable Archiver archiver;
     private final PreferredMoves preferredMoves = new PreferredMoves();
     private final NodeDrain drains = new NodeDrain(this);
-    private final SlownessMonitor slowness = new SlownessMonitor(this);
+    private final SlownessMonitor slowness;
     private final Map<GroupId, Replica> replicas = new ConcurrentHashMap<>();
     /** The same replicas, as an array that can be read without allocating memory. */
     private volatile Replica[] joined = {};
 
-    private final Object membership = new Object();
-    private final NodeShutdown shutdown = new NodeShutdown(this);
+    /** Held while the groups or the announcement change, which includes the opening of a log. */
+    private final Mutex membership;
+
+    private final NodeShutdown shutdown;
     private final FatalErrorReport lastWords;
     private volatile boolean draining;
     private @Nullable Registration memberWatch;
@@ -120,10 +125,10 @@ public final class NodeRuntime implements SlownessMonitor.Host {
             LogStores logStores,
             Journals journals) {
         environment = Environment.of(directory);
-        SharedResources.take(transport, configurationStore);
+        SharedResources.of(environment).take(transport, configurationStore);
         ArchiveSettings archive = options.archive();
         if (archive != null) {
-            SharedResources.share(archive.store());
+            SharedResources.of(environment).share(archive.store());
         }
         this.self = self;
         this.options = options;
@@ -131,12 +136,18 @@ public final class NodeRuntime implements SlownessMonitor.Host {
         this.configurationStore = configurationStore;
         this.directory = directory;
         this.logStores = logStores;
+        membership = new Mutex(environment);
+        pauses = new PauseDetector(environment.nanoTime(), environment.currentTimeMillis());
+        storeWatch = new StoreMonitor(this);
+        slowness = new SlownessMonitor(this);
+        shutdown = new NodeShutdown(this);
         lastWords = new FatalErrorReport(self);
         String name = "handover-" + self;
-        events = new EventBus(name);
+        events = new EventBus(name, environment);
         recorder = new FailoverRecorder(self, options.continuityTargets(), directory);
         archiver = archive == null ? null : new Archiver(self, directory, archive, events::publish);
         threads = new NodeThreads(
+                environment,
                 name,
                 options,
                 events,
@@ -152,7 +163,7 @@ public final class NodeRuntime implements SlownessMonitor.Host {
         applier = threads.applier();
         commitAnswers = new CommitAnswers(self, loop, this::committed);
         OtherSite other = options.otherSite();
-        sitePeers = other == null ? null : new SitePeers(self, other, transport, configurationStore);
+        sitePeers = other == null ? null : new SitePeers(environment, self, other, transport, configurationStore);
         siteStart = sitePeers == null ? null : new SiteStart(self, sitePeers, configurationStore);
         peers = new Peers(this);
     }
@@ -182,7 +193,7 @@ public final class NodeRuntime implements SlownessMonitor.Host {
     @Override
     public long wallClockMillis() {
         LongSupplier given = wallClock;
-        return given == null ? System.currentTimeMillis() : given.getAsLong();
+        return given == null ? environment.currentTimeMillis() : given.getAsLong();
     }
 
     /**
@@ -468,9 +479,12 @@ public final class NodeRuntime implements SlownessMonitor.Host {
         threads.start();
         transport.start(self, peers);
         peers.start();
-        synchronized (membership) {
+        membership.lock();
+        try {
             announce();
             memberWatch = configurationStore.membership().watch(peers::members);
+        } finally {
+            membership.unlock();
         }
         storeWatch.start();
         commitAnswers.start(configurationStore);
@@ -489,13 +503,15 @@ public final class NodeRuntime implements SlownessMonitor.Host {
 
     /** Announces to all nodes whether this one drains. */
     public CompletableFuture<Void> drain(boolean wanted) {
-        synchronized (membership) {
+        membership.lock();
+        try {
             if (shutdown.hasBegun()) {
-                return CompletableFuture.failedFuture(
-                        new ReplicaClosedException("node " + self + " is closed; start another"));
+                return Answer.failed(applier, new ReplicaClosedException("node " + self + " is closed; start another"));
             }
             draining = wanted;
-            return announce();
+            return ApplicationFutures.of(environment, announce());
+        } finally {
+            membership.unlock();
         }
     }
 
@@ -542,7 +558,8 @@ public final class NodeRuntime implements SlownessMonitor.Host {
     }
 
     public Replica join(GroupId group, StateMachine stateMachine) {
-        synchronized (membership) {
+        membership.lock();
+        try {
             if (shutdown.hasBegun()) {
                 throw new ReplicaClosedException("[" + group + " " + self + "] the node is closed; start another");
             }
@@ -589,13 +606,15 @@ public final class NodeRuntime implements SlownessMonitor.Host {
                 }
             });
             return replica;
+        } finally {
+            membership.unlock();
         }
     }
 
     /** Opens the log of a group, or a new one if its site has given way to the other one. */
     private LogStore open(GroupId group) throws IOException {
         Path place = directory.resolve(group.value());
-        LogStore store = logStores.open(place, group, self, new OpeningLog(group, self, events::publish));
+        LogStore store = logStores.open(place, group, self, new OpeningLog(environment, group, self, events::publish));
         String left = siteStart == null ? null : siteStart.siteReturn().whyLeft(group, store.recovered(), place);
         if (left == null) {
             return store;
@@ -603,7 +622,7 @@ public final class NodeRuntime implements SlownessMonitor.Host {
         store.endInOrder();
         store.close();
         LOG.warn("[{} {}] {}. It is kept in {}", group, self, left, LeftLog.setAside(place, left));
-        return logStores.open(place, group, self, new OpeningLog(group, self, events::publish));
+        return logStores.open(place, group, self, new OpeningLog(environment, group, self, events::publish));
     }
 
     /**
@@ -611,7 +630,8 @@ public final class NodeRuntime implements SlownessMonitor.Host {
      * before.
      */
     boolean remove(Replica replica) {
-        synchronized (membership) {
+        membership.lock();
+        try {
             if (!replicas.remove(replica.group(), replica)) {
                 return false;
             }
@@ -620,6 +640,8 @@ public final class NodeRuntime implements SlownessMonitor.Host {
                 announce();
             }
             return true;
+        } finally {
+            membership.unlock();
         }
     }
 
@@ -641,7 +663,7 @@ public final class NodeRuntime implements SlownessMonitor.Host {
         ArchiveSettings archive = options.archive();
         if (archiver != null && archive != null) {
             archiver.close();
-            if (SharedResources.release(archive.store())) {
+            if (SharedResources.of(environment).release(archive.store())) {
                 archiver.closeStore();
             }
         }
@@ -658,12 +680,15 @@ public final class NodeRuntime implements SlownessMonitor.Host {
         if (sitePeers != null) {
             sitePeers.close();
         }
-        synchronized (membership) {
+        membership.lock();
+        try {
             Registration watch = memberWatch;
             if (watch != null) {
                 memberWatch = null;
                 watch.close();
             }
+        } finally {
+            membership.unlock();
         }
     }
 }

@@ -3,22 +3,21 @@ package dev.handover.replication.internal.node;
 import dev.handover.GroupId;
 import dev.handover.LastCopyException;
 import dev.handover.archive.Archiver;
+import dev.handover.internal.ApplicationFutures;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.replica.LeaderWork;
 import dev.handover.replication.internal.threads.ClosingThread;
 import dev.handover.replication.internal.values.SharedResources;
-import dev.handover.timing.Timers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 
 /**
@@ -39,11 +38,13 @@ public final class NodeShutdown {
     private static final Duration ARCHIVE_MARGIN = Duration.ofSeconds(1);
 
     private final NodeRuntime node;
+    private final Environment environment;
     private final AtomicBoolean closing = new AtomicBoolean();
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
     NodeShutdown(NodeRuntime node) {
         this.node = node;
+        environment = node.environment();
     }
 
     /** Returns whether closing has begun or is complete. */
@@ -56,7 +57,7 @@ public final class NodeShutdown {
     /** Stops one group in order. Blocks, except on one of the node's own threads, where it only begins the stop. */
     public void leave(Replica replica) {
         replica.shutdown().leaderWork().closedByThisThread();
-        ClosingThread.run(threadName(), !isOwnThread(), () -> {
+        ClosingThread.run(environment, threadName(), !isOwnThread(), () -> {
             stopAndArchive(List.of(replica));
             leaveNow(replica);
         });
@@ -73,7 +74,7 @@ public final class NodeShutdown {
         List<CompletableFuture<Void>> deliveries =
                 leaving.stream().map(this::finishDelivery).toList();
         endTasks(leaving, node.options().drainTimeout());
-        deliveries.forEach(CompletableFuture::join);
+        deliveries.forEach(environment::join);
         List<Replica> inSync = leaving.stream()
                 .filter(replica -> replica.standing().isInSync(replica.self()))
                 .toList();
@@ -88,8 +89,8 @@ public final class NodeShutdown {
     }
 
     /** Ends the leader tasks while their replicas still lead, so that they do not overlap with the next leader's. */
-    private static void endTasks(Collection<Replica> leaving, Duration patience) {
-        long deadlineNanos = System.nanoTime() + patience.toNanos();
+    private void endTasks(Collection<Replica> leaving, Duration patience) {
+        long deadlineNanos = environment.nanoTime() + patience.toNanos();
         leaving.forEach(replica -> replica.shutdown().leaderWork().endTasks());
         leaving.forEach(replica -> replica.shutdown().leaderWork().awaitTasks(deadlineNanos));
     }
@@ -105,7 +106,8 @@ public final class NodeShutdown {
         Duration drainTimeout = node.options().drainTimeout();
         Duration patience = timeout.compareTo(drainTimeout) < 0 ? timeout : drainTimeout;
         return CompletableFuture.runAsync(
-                () -> endTasks(List.of(replica), patience), task -> ClosingThread.run(threadName(), false, task));
+                () -> endTasks(List.of(replica), patience),
+                task -> ClosingThread.run(environment, threadName(), false, task));
     }
 
     /**
@@ -113,11 +115,13 @@ public final class NodeShutdown {
      * within the drain timeout.
      */
     private CompletableFuture<Void> finishDelivery(Replica replica) {
-        return Timers.SHARED.completeOnTimeout(
-                replica.appliedState().outbox().finish(),
-                null,
-                node.options().drainTimeout().toNanos(),
-                TimeUnit.NANOSECONDS);
+        return environment
+                .timers()
+                .completeOnTimeout(
+                        replica.appliedState().outbox().finish(),
+                        null,
+                        node.options().drainTimeout().toNanos(),
+                        TimeUnit.NANOSECONDS);
     }
 
     private void leaveNow(Replica replica) {
@@ -137,21 +141,19 @@ public final class NodeShutdown {
         if (archiver != null) {
             archiver.remove(replica.group());
         }
-        CountDownLatch released = new CountDownLatch(2);
+        CompletableFuture<Boolean> logClosed = new CompletableFuture<>();
+        CompletableFuture<Boolean> applied = new CompletableFuture<>();
         node.loop().run(() -> node.loop().remove(replica));
         node.transferThread().run(replica.snapshotTransfer()::stop); // before the store is closed
-        node.disk().close(replica.logWrites(), true, released::countDown);
+        node.disk().close(replica.logWrites(), true, () -> logClosed.complete(true));
         if (node.applier().isInSystemExit()) {
-            released.countDown(); // the applier waits for a shutdown hook that closes this node
+            applied.complete(true); // the applier waits for a shutdown hook that closes this node
         } else {
-            node.applier().run(released::countDown);
+            node.applier().run(() -> applied.complete(true));
         }
-        try {
-            if (!released.await(STOP_MARGIN.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("{} disk or state machine is still at work {} after the end", replica.label(), STOP_MARGIN);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!await(CompletableFuture.allOf(logClosed, applied), STOP_MARGIN)
+                && !Thread.currentThread().isInterrupted()) {
+            LOG.warn("{} disk or state machine is still at work {} after the end", replica.label(), STOP_MARGIN);
         }
     }
 
@@ -165,9 +167,9 @@ public final class NodeShutdown {
         }
     }
 
-    private static boolean await(CompletableFuture<String> stopped, Duration time) {
+    private boolean await(CompletableFuture<?> future, Duration time) {
         try {
-            stopped.get(time.toMillis(), TimeUnit.MILLISECONDS);
+            environment.get(future, time.toMillis(), TimeUnit.MILLISECONDS);
             return true;
         } catch (TimeoutException | ExecutionException e) {
             return false;
@@ -201,7 +203,7 @@ public final class NodeShutdown {
                 return done;
             }));
         }
-        return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new));
+        return ApplicationFutures.of(environment, CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)));
     }
 
     /** Closes the node, unless that would remove the last in-sync copy of a group (R13). */
@@ -226,10 +228,10 @@ public final class NodeShutdown {
         node.replicas().forEach(replica -> replica.shutdown().leaderWork().closedByThisThread());
         if (!closing.compareAndSet(false, true)) {
             if (!isOwnThread()) {
-                awaitClosed();
+                environment.join(closed);
             }
         } else {
-            ClosingThread.run(threadName(), !isOwnThread(), this::closeNow);
+            ClosingThread.run(environment, threadName(), !isOwnThread(), this::closeNow);
         }
     }
 
@@ -239,21 +241,10 @@ public final class NodeShutdown {
             throw new IllegalStateException("thread " + Thread.currentThread().getName() + " belongs to node "
                     + node.self() + ", which could not be closed while it waits; wait in main");
         }
-        closed.await();
-    }
-
-    private void awaitClosed() {
-        boolean interrupted = false;
-        while (true) {
-            try {
-                closed.await();
-                break;
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
+        try {
+            environment.get(closed);
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e); // it never fails
         }
     }
 
@@ -266,7 +257,7 @@ public final class NodeShutdown {
             }
             if (!node.connected().isEmpty()) {
                 // Handling lost connections earlier would delay the other nodes.
-                LockSupport.parkNanos(DISCONNECT_DELAY.toNanos());
+                environment.park(DISCONNECT_DELAY.toNanos());
             }
             node.unwatch();
             node.peers().leave();
@@ -278,7 +269,7 @@ public final class NodeShutdown {
                 closeStore();
             } finally {
                 node.events().close();
-                closed.countDown();
+                closed.complete(true);
             }
         }
     }
@@ -290,13 +281,13 @@ public final class NodeShutdown {
     }
 
     private void closeTransport() {
-        SharedResources.release(node.transport());
+        SharedResources.of(environment).release(node.transport());
         node.transport().close();
     }
 
     private void closeStore() {
         node.recorder().close();
-        if (SharedResources.release(node.configurationStore())) {
+        if (SharedResources.of(environment).release(node.configurationStore())) {
             node.configurationStore().close();
         }
     }
@@ -321,6 +312,6 @@ public final class NodeShutdown {
         }
         closeStore();
         node.events().close();
-        closed.countDown();
+        closed.complete(true);
     }
 }

@@ -3,6 +3,7 @@ package dev.handover.replication.internal.node;
 import dev.handover.GroupId;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.event.EventBus;
+import dev.handover.internal.Environment;
 import dev.handover.replication.internal.calls.Applier;
 import dev.handover.replication.internal.calls.CallbackWatchdog;
 import dev.handover.replication.internal.disk.DiskWriter;
@@ -41,6 +42,7 @@ final class NodeThreads {
      * @param lookAtTransfers is called every 10 ms while it returns true
      */
     NodeThreads(
+            Environment environment,
             String name,
             NodeOptions options,
             EventBus events,
@@ -49,7 +51,7 @@ final class NodeThreads {
             Predicate<Runnable> transport,
             BooleanSupplier lookAtSnapshots,
             BooleanSupplier lookAtTransfers) {
-        loop = new NodeLoop(name + "-loop", options.protocol(), replicas, transport);
+        loop = new NodeLoop(environment, name + "-loop", options.protocol(), replicas, transport);
         ArchiveSettings archive = options.archive();
         long backlogBytes = Math.max(
                 archive == null ? 0 : archive.backlogBytes(),
@@ -57,9 +59,9 @@ final class NodeThreads {
         disk = new DiskWriter(name + "-disk", loop, journals, backlogBytes);
         applier = new Applier(name + "-apply", loop);
         callbackWatch = new CallbackWatchdog(applier, events, options.commandTimeout());
-        snapshots = new SnapshotThread(name + "-snapshot", 500, lookAtSnapshots);
-        transfers = new SnapshotThread(name + "-transfer", 10, lookAtTransfers);
-        rehearsing = new FailoverWarmUp(name + "-rehearsal", options.protocol());
+        snapshots = new SnapshotThread(environment, name + "-snapshot", 500, lookAtSnapshots);
+        transfers = new SnapshotThread(environment, name + "-transfer", 10, lookAtTransfers);
+        rehearsing = new FailoverWarmUp(environment, name + "-rehearsal", options.protocol());
     }
 
     /**

@@ -4,8 +4,8 @@ import dev.handover.GroupId;
 import dev.handover.Registration;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.FeatureLevels;
-import dev.handover.timing.Timers;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,8 +27,8 @@ record OtherApplication(List<Member> nodes, boolean hasPeers) {
     private static final long TIMEOUT_SECONDS = 5;
 
     /** Determines the application of a process that is registered with the id of this node. */
-    static CompletableFuture<OtherApplication> of(Member rival, ConfigurationStore store) {
-        return announced(store).thenCompose(members -> {
+    static CompletableFuture<OtherApplication> of(Environment environment, Member rival, ConfigurationStore store) {
+        return announced(environment, store).thenCompose(members -> {
             List<Member> nodes = members.stream()
                     .filter(member -> member.node().equals(rival.node())
                             || !Collections.disjoint(
@@ -46,10 +46,11 @@ record OtherApplication(List<Member> nodes, boolean hasPeers) {
         });
     }
 
-    private static CompletableFuture<List<Member>> announced(ConfigurationStore store) {
+    private static CompletableFuture<List<Member>> announced(Environment environment, ConfigurationStore store) {
         CompletableFuture<List<Member>> present = new CompletableFuture<>();
         Registration watch = store.membership().watch(present::complete);
-        return Timers.SHARED
+        return environment
+                .timers()
                 .orTimeout(present, TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .whenComplete((members, failure) -> watch.close());
     }

@@ -112,7 +112,7 @@ public final class Peers implements TransportListener {
     private final VoterLink voters;
     private final HistorySearch histories;
     private final @Nullable SitePeers site;
-    private final UUID incarnation = UUID.randomUUID();
+    private final UUID incarnation;
     private final Map<NodeId, Hello> connected = new ConcurrentHashMap<>();
     /** Known nodes that were connected and no longer are. */
     private final Set<NodeId> gone = ConcurrentHashMap.newKeySet();
@@ -131,11 +131,17 @@ public final class Peers implements TransportListener {
 
     Peers(NodeRuntime node) {
         this.node = node;
+        incarnation = node.environment().randomUuid();
         desk = new AdminRequests(node);
         site = node.sitePeers();
         voters = new VoterLink(node.configurationStore(), node.self(), node.transport(), node::replicas);
         histories = new HistorySearch(
-                node.self(), node.transport(), node.configurationStore(), connected.values(), this::hasEnded);
+                node.environment(),
+                node.self(),
+                node.transport(),
+                node.configurationStore(),
+                connected.values(),
+                this::hasEnded);
     }
 
     HistorySearch histories() {
@@ -529,7 +535,7 @@ public final class Peers implements TransportListener {
                     .arrived(
                             entries.get(entries.size() - 1).timestamp(),
                             replica.node().wallClockMillis(),
-                            System.nanoTime(),
+                            replica.environment().nanoTime(),
                             leader);
         }
     }

@@ -60,7 +60,6 @@ import dev.handover.replication.site.SiteLink;
 import dev.handover.replication.storage.LogStore;
 import dev.handover.replication.transport.Envelope;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -139,7 +138,7 @@ public final class Replica
      * Last tag of a command between nodes. It begins at a random number, so that an answer to an earlier process of
      * this node does not match a present command.
      */
-    private long lastTag = UUID.randomUUID().getMostSignificantBits() >>> 3 | MarkedAnswer.UNDERSTOOD;
+    private long lastTag;
 
     private boolean touched;
     private boolean ticked;
@@ -151,9 +150,10 @@ public final class Replica
         this.node = node;
         this.group = group;
         this.store = store;
+        lastTag = node.environment().randomUuid().getMostSignificantBits() >>> 3 | MarkedAnswer.UNDERSTOOD;
         self = new ReplicaId(node.self(), store.logId());
         label = "[" + group + " " + node.self() + "]";
-        core = new ReplicaProtocol(node.options().protocol(), self, store.recovered(), UUID::randomUUID);
+        core = new ReplicaProtocol(node.options().protocol(), self, store.recovered(), node.environment()::randomUuid);
         core.mayRestAfter(node.options().failureTimeout().toNanos());
         core.movesAmong(node.preferredMoves());
         core.watchesApplier();
@@ -542,7 +542,7 @@ public final class Replica
     public void connected(NodeId peer) {
         step(new Event.PeerConnected(peer));
         requests.situationChanged();
-        publish(new HaEvent.PeerConnection(Instant.now(), self.node(), group, peer, null));
+        publish(new HaEvent.PeerConnection(node.environment().now(), self.node(), group, peer, null));
     }
 
     @Override
@@ -555,7 +555,7 @@ public final class Replica
         }
         replies.disconnected(peer);
         snapshots.disconnected(peer);
-        publish(new HaEvent.PeerConnection(Instant.now(), self.node(), group, peer, reason));
+        publish(new HaEvent.PeerConnection(node.environment().now(), self.node(), group, peer, reason));
     }
 
     /** Passes the applied index to the core, and then the event. */

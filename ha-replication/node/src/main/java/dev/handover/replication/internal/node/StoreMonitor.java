@@ -8,9 +8,7 @@ import dev.handover.event.HaEvent;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.StoreStatus;
 import dev.handover.replication.internal.store.CommitNotes;
-import dev.handover.timing.Timers;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.HashSet;
@@ -74,8 +72,8 @@ public final class StoreMonitor {
     private String failure = "";
     private boolean hasAnswered;
     private boolean warned;
-    private long lookedNanos = System.nanoTime();
-    private long nextNanos = lookedNanos;
+    private long lookedNanos;
+    private long nextNanos;
     private long unansweredNanos;
     private long unansweredSinceNanos;
     private Iterator<Replica> turns = Collections.emptyIterator();
@@ -84,11 +82,13 @@ public final class StoreMonitor {
 
     StoreMonitor(NodeRuntime node) {
         this.node = node;
+        lookedNanos = node.environment().nanoTime();
+        nextNanos = lookedNanos;
     }
 
     void start() {
         connectionWatch = node.configurationStore().watchReachability(this::connectionChanged);
-        looks = Timers.SHARED.every(LOOK_NANOS, TimeUnit.NANOSECONDS, this::lookGuarded);
+        looks = node.environment().timers().every(LOOK_NANOS, TimeUnit.NANOSECONDS, this::lookGuarded);
     }
 
     /** Ends the watch. Call it before the store is closed. Calling it twice has no effect. */
@@ -135,14 +135,14 @@ public final class StoreMonitor {
 
     private void lookGuarded() {
         try {
-            look(System.nanoTime());
+            look(node.environment().nanoTime());
         } catch (RuntimeException | Error e) {
             Loggers.failure(LOG, Level.ERROR, "[{}] defect: the configuration store is not watched", node.self(), e);
         }
     }
 
     private void look(long nowNanos) {
-        node.pauses().beat(nowNanos, System.currentTimeMillis());
+        node.pauses().beat(nowNanos, node.environment().currentTimeMillis());
         if (nowNanos - lookedNanos > PAUSE_NANOS) {
             node.recorder().paused(Duration.ofNanos(nowNanos - lookedNanos - LOOK_NANOS));
         }
@@ -286,7 +286,8 @@ public final class StoreMonitor {
     }
 
     private void tell(Replica replica, boolean reachable, String detail) {
-        replica.publish(new HaEvent.Coordination(Instant.now(), node.self(), replica.group(), reachable, detail));
+        replica.publish(
+                new HaEvent.Coordination(node.environment().now(), node.self(), replica.group(), reachable, detail));
     }
 
     private void compareSome() {

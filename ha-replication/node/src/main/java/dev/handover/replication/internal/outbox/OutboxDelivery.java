@@ -2,7 +2,8 @@ package dev.handover.replication.internal.outbox;
 
 import dev.handover.GroupId;
 import dev.handover.Registration;
-import dev.handover.io.SystemExit;
+import dev.handover.internal.Environment;
+import dev.handover.internal.ManagedThread;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.Outbox.Message;
 import dev.handover.replication.Outbox.Sender;
@@ -25,7 +26,7 @@ import org.slf4j.Logger;
  */
 public final class OutboxDelivery {
     /** What this class uses of the replica. Any thread. */
-    public interface Link {
+    public interface Link extends Environment.Holder {
         /** Returns the prefix of log lines. */
         String label();
 
@@ -57,13 +58,15 @@ public final class OutboxDelivery {
     private static final long EXIT_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final OutboxState state;
+    /** That of the replica, from {@link #connect} on. There is no thread before. */
+    private volatile Environment environment;
 
     // Guarded by this object.
     private @Nullable Sender sender;
     private @Nullable Link link;
     private boolean leads;
     private boolean finishing;
-    private @Nullable Thread thread;
+    private @Nullable ManagedThread thread;
     /** Completes when the thread ends. */
     private CompletableFuture<Void> ended = new CompletableFuture<>();
     /** Whether the sender is being called; only then is the thread interrupted. */
@@ -79,7 +82,8 @@ public final class OutboxDelivery {
     private long deliveredUpTo;
     private int failures;
 
-    public OutboxDelivery(OutboxState state) {
+    public OutboxDelivery(Environment environment, OutboxState state) {
+        this.environment = environment;
         this.state = state;
     }
 
@@ -104,7 +108,7 @@ public final class OutboxDelivery {
             sender = null;
             interrupt();
             awaitEnd(CLOSE_TIMEOUT.toNanos());
-            if (thread != null && thread != Thread.currentThread()) {
+            if (thread != null && !thread.isCurrent()) {
                 LOG.warn("{}: the sender has not returned within {} of its interrupt", name(), CLOSE_TIMEOUT);
             }
         }
@@ -113,6 +117,7 @@ public final class OutboxDelivery {
     // ---- the replica
 
     public synchronized void connect(Link newLink) {
+        environment = newLink.environment();
         link = newLink;
         finishing = false;
         look();
@@ -131,10 +136,9 @@ public final class OutboxDelivery {
     /** Called after messages were added or removed. */
     public synchronized void look() {
         if (thread != null) {
-            notifyAll();
+            environment.wakeAll(this);
         } else if (mayDeliver() && !state.isEmpty()) {
-            Thread next = new Thread(this::run, name());
-            next.setDaemon(true);
+            ManagedThread next = environment.newThread(name(), this::run);
             thread = next;
             ended = new CompletableFuture<>();
             next.start();
@@ -147,8 +151,8 @@ public final class OutboxDelivery {
      */
     public synchronized CompletableFuture<Void> finish() {
         finishing = true;
-        notifyAll();
-        return thread == null || SystemExit.isCalledBy(thread) ? CompletableFuture.completedFuture(null) : ended;
+        environment.wakeAll(this);
+        return thread == null || thread.isInSystemExit() ? CompletableFuture.completedFuture(null) : ended;
     }
 
     /** Ends the delivery, because the replica has ended. Does not wait. */
@@ -168,25 +172,25 @@ public final class OutboxDelivery {
     }
 
     private void interrupt() {
-        Thread now = thread;
+        ManagedThread now = thread;
         if (now != null && calling && !interrupted) {
             interrupted = true;
             now.interrupt();
         }
-        notifyAll();
+        environment.wakeAll(this);
     }
 
     /** Waits for the end of the thread, unless that is calling, or never ends because it has called System.exit. */
     private void awaitEnd(long nanos) {
-        long end = System.nanoTime() + nanos;
+        long end = environment.nanoTime() + nanos;
         boolean interrupted = false;
-        while (thread != null && thread != Thread.currentThread() && !SystemExit.isCalledBy(thread)) {
-            long left = end - System.nanoTime();
+        while (thread != null && !thread.isCurrent() && !thread.isInSystemExit()) {
+            long left = end - environment.nanoTime();
             if (left <= 0) {
                 break;
             }
             try {
-                TimeUnit.NANOSECONDS.timedWait(this, Math.min(left, EXIT_CHECK_NANOS));
+                environment.waitOn(this, Math.min(left, EXIT_CHECK_NANOS));
             } catch (InterruptedException e) {
                 interrupted = true;
             }
@@ -216,9 +220,9 @@ public final class OutboxDelivery {
 
     /** Waits until there is something to do. Returns null, and forgets the thread, if it has to end. */
     private synchronized @Nullable Link awaitMessages() {
-        long idleSince = System.nanoTime();
+        long idleSince = environment.nanoTime();
         while (mayDeliver() && state.isEmpty()) {
-            long left = IDLE_NANOS - (System.nanoTime() - idleSince);
+            long left = IDLE_NANOS - (environment.nanoTime() - idleSince);
             if (left <= 0) {
                 break;
             }
@@ -228,14 +232,14 @@ public final class OutboxDelivery {
             return link;
         }
         thread = null;
-        notifyAll();
+        environment.wakeAll(this);
         ended.complete(null);
         return null;
     }
 
     private void await(long nanos) {
         try {
-            TimeUnit.NANOSECONDS.timedWait(this, nanos);
+            environment.waitOn(this, nanos);
         } catch (InterruptedException e) {
             LOG.trace("{}: looks again", name(), e); // left behind by the sender
         }
@@ -246,7 +250,7 @@ public final class OutboxDelivery {
         if (to == null) {
             return;
         }
-        long begun = System.nanoTime();
+        long begun = environment.nanoTime();
         Throwable failure = null;
         try {
             to.send(messages.stream()
@@ -261,7 +265,7 @@ public final class OutboxDelivery {
         } else if (failure == null) {
             failures = 0;
             deliveredUpTo = last;
-            resize(System.nanoTime() - begun, last);
+            resize(environment.nanoTime() - begun, last);
             acknowledge(now);
         } else {
             failed(now, messages, failure);
@@ -315,8 +319,8 @@ public final class OutboxDelivery {
 
     /** Waits for this time, or until nothing more may be delivered. */
     private synchronized void pause(long nanos) {
-        long end = System.nanoTime() + nanos;
-        for (long left = nanos; left > 0 && mayDeliver(); left = end - System.nanoTime()) {
+        long end = environment.nanoTime() + nanos;
+        for (long left = nanos; left > 0 && mayDeliver(); left = end - environment.nanoTime()) {
             await(left);
         }
     }
@@ -325,10 +329,10 @@ public final class OutboxDelivery {
     private void acknowledge(Link now) {
         now.acknowledge(deliveredUpTo);
         synchronized (this) {
-            long end = System.nanoTime() + REPEAT_NANOS;
+            long end = environment.nanoTime() + REPEAT_NANOS;
             for (long left = REPEAT_NANOS;
                     left > 0 && leads && state.has(deliveredUpTo);
-                    left = end - System.nanoTime()) {
+                    left = end - environment.nanoTime()) {
                 await(left);
             }
         }

@@ -1,6 +1,7 @@
 package dev.handover.replication.internal.outbox;
 
 import dev.handover.CommandRejectedException;
+import dev.handover.internal.ManagedThread;
 import dev.handover.replication.Outbox;
 import dev.handover.replication.Outbox.Backlog;
 import dev.handover.replication.Outbox.Message;
@@ -32,14 +33,14 @@ public final class OutboxState {
         public static final Content NONE = new Content(0, List.of());
     }
 
-    /** Whether the present thread applies commands of groups. */
-    private static final ThreadLocal<Boolean> APPLIES = ThreadLocal.withInitial(() -> false);
+    /** The applier that has last run on the present thread. A simulation lends that thread to other work, too. */
+    private static final ThreadLocal<@Nullable ManagedThread> APPLIER = new ThreadLocal<>();
 
     private final Deque<Message> messages = new ArrayDeque<>();
     private long bytes;
     private long lastId;
     private @Nullable String owner;
-    private LongSupplier wallClockMillis = System::currentTimeMillis;
+    private LongSupplier wallClockMillis;
 
     // Used only on the applier thread.
     private final List<Message> added = new ArrayList<>();
@@ -49,9 +50,19 @@ public final class OutboxState {
     /** The thread that applies a command at the moment. Another thread never finds itself here. */
     private @Nullable Thread applying;
 
+    /** Creates an empty state, which uses this clock until it has an owner. */
+    public OutboxState(LongSupplier wallClockMillis) {
+        this.wallClockMillis = wallClockMillis;
+    }
+
     /** Notes that the calling thread applies commands of groups. */
-    public static void appliesHere() {
-        APPLIES.set(true);
+    public static void appliesHere(ManagedThread applier) {
+        APPLIER.set(applier);
+    }
+
+    private static boolean isApplier() {
+        ManagedThread applier = APPLIER.get();
+        return applier != null && applier.isCurrent();
     }
 
     // ---- the owner
@@ -83,7 +94,7 @@ public final class OutboxState {
 
     public long add(byte[] payload) {
         boolean alone = applying == null && isFree();
-        if (alone && APPLIES.get()) {
+        if (alone && isApplier()) {
             throw new IllegalStateException("a state machine adds to an outbox that StateMachine.outbox() does not"
                     + " return, so nothing would be delivered. Return the same one each time, also in classes that wrap"
                     + " the state machine");

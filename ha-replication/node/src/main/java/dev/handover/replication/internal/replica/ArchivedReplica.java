@@ -96,7 +96,7 @@ public final class ArchivedReplica implements ArchiveSource {
 
     private List<LogEntry> answer(CompletableFuture<List<LogEntry>> future) throws IOException {
         try {
-            return future.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return replica.environment().get(future, PATIENCE_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             throw new IOException(replica.label() + " the log cannot be read for the archive: " + e.getCause(), e);
         } catch (TimeoutException e) {

@@ -19,7 +19,6 @@ import dev.handover.replication.protocol.Effect;
 import dev.handover.replication.protocol.ReplicaProtocol;
 import dev.handover.replication.recovery.CommittedPosition;
 import java.net.InetSocketAddress;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -96,7 +95,7 @@ public final class EffectExecutor {
                         core.epoch(),
                         core.commitIndex(),
                         core.commitEpoch(),
-                        Instant.now(),
+                        replica.environment().now(),
                         address,
                         core.heldByMembers());
     }
@@ -145,7 +144,8 @@ public final class EffectExecutor {
         } else if (effect instanceof Effect.MembersChanged change) {
             memberChanges.happened(change);
         } else if (effect instanceof Effect.Paced paced) {
-            replica.publish(new HaEvent.Paced(Instant.now(), replica.self().node(), replica.group(), paced.behind()));
+            replica.publish(new HaEvent.Paced(
+                    replica.environment().now(), replica.self().node(), replica.group(), paced.behind()));
         } else if (effect instanceof Effect.Faulted faulted) {
             shutdown.faulted(faulted.reason());
         } else if (effect instanceof Effect.Stopped stop) {
@@ -169,6 +169,12 @@ public final class EffectExecutor {
             replica.node().recorder().lostAtWork(group, core.leaderHeardNanos());
         }
         replica.publish(new HaEvent.TakeOver(
-                Instant.now(), self, group, step.step(), step.epoch(), System.nanoTime(), step.detail()));
+                replica.environment().now(),
+                self,
+                group,
+                step.step(),
+                step.epoch(),
+                replica.environment().nanoTime(),
+                step.detail()));
     }
 }

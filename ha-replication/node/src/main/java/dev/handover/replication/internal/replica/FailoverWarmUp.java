@@ -1,6 +1,8 @@
 package dev.handover.replication.internal.replica;
 
 import dev.handover.event.HaEvent;
+import dev.handover.internal.Environment;
+import dev.handover.internal.ManagedThread;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.calls.Origin;
 import dev.handover.replication.internal.calls.PayloadHolds;
@@ -12,8 +14,6 @@ import java.lang.invoke.MethodHandles;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 
 /**
@@ -27,7 +27,6 @@ public final class FailoverWarmUp {
     private static final int ROUNDS = 250;
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final AtomicInteger STARTED = new AtomicInteger();
 
     /**
      * Classes outside the protocol core that are first used in a failover. Lambdas have no names by which they could be
@@ -40,18 +39,28 @@ public final class FailoverWarmUp {
             PayloadHolds.Copied.class,
             Origin.Forwarded.class);
 
-    private final Thread thread;
+    /** Whether a node of the process has started the thread. */
+    private static final class Started {
+        final AtomicBoolean value = new AtomicBoolean();
+    }
+
+    private final Environment environment;
+    private final ManagedThread thread;
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile int rounds;
 
-    public FailoverWarmUp(String name, ProtocolOptions options) {
-        thread = new Thread(() -> play(options), name);
-        thread.setDaemon(true);
+    public FailoverWarmUp(Environment environment, String name, ProtocolOptions options) {
+        this.environment = environment;
+        thread = environment.newThread(name, () -> play(options));
     }
 
-    /** Starts the thread, if this is the first call in this process. */
+    /** Starts the thread, if this is the first call in this process. A simulation has nothing to gain from it. */
     public void startOnce() {
-        if (STARTED.getAndIncrement() == 0) {
+        if (environment == Environment.SYSTEM
+                && !environment
+                        .shared(Started.class, any -> new Started())
+                        .value
+                        .getAndSet(true)) {
             start();
         }
     }
@@ -71,10 +80,10 @@ public final class FailoverWarmUp {
             for (int round = 1; round <= ROUNDS && !ended.get(); round++) {
                 Rehearsal.takeOver(options, round % 2); // without and with a spare replica
                 rounds = round;
-                LockSupport.parkNanos(this, PAUSE_NANOS);
+                environment.park(PAUSE_NANOS);
             }
         } catch (RuntimeException e) {
-            LOG.error("{}: the rehearsal of take-overs failed; the first real one will be slower", thread.getName(), e);
+            LOG.error("{}: the rehearsal of take-overs failed; the first real one will be slower", thread.name(), e);
         }
     }
 
@@ -95,9 +104,12 @@ public final class FailoverWarmUp {
     /** Ends the thread, and waits for its end. May be called several times, and before the start. */
     public void end(long millis) {
         ended.set(true);
-        LockSupport.unpark(thread);
+        if (!thread.isAlive()) {
+            return;
+        }
+        thread.wake();
         try {
-            thread.join(millis);
+            thread.join(TimeUnit.MILLISECONDS.toNanos(millis));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -1,6 +1,7 @@
 package dev.handover.replication.internal.replica;
 
 import dev.handover.Registration;
+import dev.handover.internal.Environment;
 import dev.handover.io.SystemExit;
 import dev.handover.leadership.LeaderTask;
 import dev.handover.leadership.LeaderTaskRunner;
@@ -10,7 +11,7 @@ import dev.handover.logging.Loggers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,10 +25,15 @@ public final class LeaderWork {
     /** Interval of the checks whether a task has called {@link System#exit}. */
     private static final long EXIT_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private final Set<Tracked> tasks = ConcurrentHashMap.newKeySet();
-    private final Set<Runnable> listenerEnds = ConcurrentHashMap.newKeySet();
+    private final Environment environment;
+    private final Set<Tracked> tasks = new CopyOnWriteArraySet<>();
+    private final Set<Runnable> listenerEnds = new CopyOnWriteArraySet<>();
     private volatile boolean tasksEnded;
     private volatile boolean listenersEnded;
+
+    public LeaderWork(Environment environment) {
+        this.environment = environment;
+    }
 
     /** Runs the task while the source leads, until the registration is closed or {@link #endTasks} is called. */
     public Registration run(String name, LeadershipSource source, LeaderTask task) {
@@ -67,7 +73,7 @@ public final class LeaderWork {
         tasks.forEach(Tracked::end);
     }
 
-    /** Waits for the tasks after {@link #endTasks}, at most until this value of {@link System#nanoTime}. */
+    /** Waits for the tasks after {@link #endTasks}, at most until this value of {@link Environment#nanoTime}. */
     public void awaitTasks(long deadlineNanos) {
         for (Tracked task : List.copyOf(tasks)) {
             if (task.await(deadlineNanos)) {
@@ -88,7 +94,7 @@ public final class LeaderWork {
     }
 
     /** A task and its runner. */
-    private static final class Tracked implements LeaderTask {
+    private final class Tracked implements LeaderTask {
         private final String name;
         private final LeaderTask task;
         private volatile @Nullable LeaderTaskRunner runner;
@@ -129,13 +135,13 @@ public final class LeaderWork {
         /** Returns whether the task was ended while it ran. */
         private synchronized boolean finish() {
             working = null;
-            notifyAll();
+            environment.wakeAll(this);
             return ended;
         }
 
         synchronized void excuseIfCurrent() {
             excused |= working == Thread.currentThread();
-            notifyAll();
+            environment.wakeAll(this);
         }
 
         /** A task that runs is interrupted, and closes its runner when it returns. */
@@ -156,7 +162,7 @@ public final class LeaderWork {
         /** Returns whether the task has returned. */
         synchronized boolean await(long deadlineNanos) {
             while (working != null && !excused && !SystemExit.isCalledBy(working)) {
-                long left = deadlineNanos - System.nanoTime();
+                long left = deadlineNanos - environment.nanoTime();
                 if (left <= 0) {
                     LOG.warn(
                             "{}: the task has not returned within drainTimeout of its interrupt, and may overlap with the"
@@ -165,7 +171,7 @@ public final class LeaderWork {
                     break;
                 }
                 try {
-                    TimeUnit.NANOSECONDS.timedWait(this, Math.min(left, EXIT_CHECK_NANOS));
+                    environment.waitOn(this, Math.min(left, EXIT_CHECK_NANOS));
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     break;

@@ -6,7 +6,6 @@ import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.status.StatusListeners;
 import dev.handover.replication.internal.threads.FatalErrorReport;
-import dev.handover.timing.Timers;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +38,7 @@ public final class ReplicaShutdown {
     private final StopSequence stopping;
     private final CompletableFuture<String> stopped = new CompletableFuture<>();
     private final ReplicaFaultedException threadLost;
-    private final LeaderWork leaderWork = new LeaderWork();
+    private final LeaderWork leaderWork;
     private boolean partsEnded;
 
     /** Whether the replica has ended. A field, because the event loop reads it for each event. */
@@ -50,6 +49,7 @@ public final class ReplicaShutdown {
 
     public ReplicaShutdown(Owner replica, StatusListeners news, StopSequence stopping) {
         this.replica = replica;
+        leaderWork = new LeaderWork(replica.environment());
         this.news = news;
         this.stopping = stopping;
         threadLost =
@@ -144,7 +144,8 @@ public final class ReplicaShutdown {
         partsEnded = true;
         stopping.end();
         replica.touch();
-        Timers.SHARED
+        replica.environment()
+                .timers()
                 .completeOnTimeout(noted, null, LAST_NOTE_MILLIS, TimeUnit.MILLISECONDS)
                 .thenRun(() -> stopped.complete(detail)); // the store may be closed after that
     }

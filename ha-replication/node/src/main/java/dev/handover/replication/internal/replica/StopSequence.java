@@ -62,7 +62,7 @@ public final class StopSequence {
 
     /** Transfers the leadership from now on, even if this replica gets it again. Everything else continues. */
     void prepare(CompletableFuture<Void> done, long nanos) {
-        waiters.add(new Waiter(done, System.nanoTime() + nanos));
+        waiters.add(new Waiter(done, replica.environment().nanoTime() + nanos));
         prepare();
     }
 
@@ -86,7 +86,7 @@ public final class StopSequence {
 
     private void enter(Part next) {
         part = next;
-        deadlineNanos = System.nanoTime() + patienceNanos;
+        deadlineNanos = replica.environment().nanoTime() + patienceNanos;
     }
 
     /** Returns whether a stop is in progress, so that the replica needs ticks. */
@@ -115,7 +115,7 @@ public final class StopSequence {
     }
 
     private void tellWaiters(boolean handingOver) {
-        long now = System.nanoTime();
+        long now = replica.environment().nanoTime();
         for (Waiter waiter : List.copyOf(waiters)) {
             if (!handingOver || now - waiter.deadlineNanos >= 0) {
                 waiters.remove(waiter);
@@ -131,6 +131,6 @@ public final class StopSequence {
     }
 
     private boolean isOver() {
-        return System.nanoTime() - deadlineNanos > 0;
+        return replica.environment().nanoTime() - deadlineNanos > 0;
     }
 }

@@ -1,6 +1,7 @@
 package dev.handover.replication.internal.requests;
 
 import dev.handover.Role;
+import dev.handover.internal.Environment;
 import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.internal.context.NodeContext;
 import dev.handover.replication.internal.threads.NodeLoop;
@@ -21,11 +22,12 @@ public final class CoreSteps {
 
     private final ReplicaProtocol core;
     private final NodeContext node;
+    private final Environment environment;
     private final @Nullable HostedStateMachine hosted;
     private List<Effect> effects = new ArrayList<>();
-    private long tickedNanos = System.nanoTime() - NodeLoop.TURN_NANOS;
+    private long tickedNanos;
     /** Time that was last passed to the core. */
-    private long toldNanos = tickedNanos;
+    private long toldNanos;
 
     /** Index up to which everything is applied. Written by the applier. */
     private volatile long appliedIndex;
@@ -50,7 +52,10 @@ public final class CoreSteps {
         this.core = core;
         this.node = node;
         this.hosted = hosted;
-        toldPauses = node.pauses().pauses(System.nanoTime(), System.currentTimeMillis());
+        environment = node.environment();
+        tickedNanos = environment.nanoTime() - NodeLoop.TURN_NANOS;
+        toldNanos = tickedNanos;
+        toldPauses = node.pauses().pauses(environment.nanoTime(), environment.currentTimeMillis());
         maxUntoldBytes = Math.min(MAX_UNTOLD_BYTES, node.options().protocol().maxUnappliedBytes() / 2);
     }
 
@@ -121,7 +126,7 @@ public final class CoreSteps {
 
     /** R25: reports a pause of the process before the core relies on what it knew before it. */
     private void noticePause() {
-        int pauses = node.pauses().pauses(node.loop().nowNanos(), System.currentTimeMillis());
+        int pauses = node.pauses().pauses(node.loop().nowNanos(), environment.currentTimeMillis());
         if (pauses != toldPauses) {
             toldPauses = pauses;
             step(new Event.StoodStill());

@@ -3,7 +3,6 @@ package dev.handover.replication.internal.requests;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.protocol.Event;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -50,7 +49,7 @@ public final class DiskRoom {
             }
             reported = now;
             replica.publish(new HaEvent.Storage(
-                    Instant.now(),
+                    replica.environment().now(),
                     replica.self().node(),
                     replica.group(),
                     now.isEmpty() ? HaEvent.StorageFinding.ROOM_AGAIN : HaEvent.StorageFinding.NO_ROOM,

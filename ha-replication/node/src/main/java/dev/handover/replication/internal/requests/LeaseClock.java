@@ -1,5 +1,6 @@
 package dev.handover.replication.internal.requests;
 
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.LeaseOptions;
 import java.util.function.LongSupplier;
 
@@ -33,8 +34,8 @@ final class LeaseClock {
         leastBefore = least;
     }
 
-    static LeaseClock ofSystem(LeaseOptions leases) {
-        return new LeaseClock(leases, System::nanoTime, System::currentTimeMillis);
+    static LeaseClock of(LeaseOptions leases, Environment environment) {
+        return new LeaseClock(leases, environment::nanoTime, environment::currentTimeMillis);
     }
 
     private long offset(long now) {

@@ -59,7 +59,7 @@ public final class Reads implements ReadRequest.Owner {
         this.droppedLease = droppedLease;
         this.options = options;
         LeaseOptions leases = options.protocol().leases();
-        leaseClock = leases.periodNanos() == 0 ? null : LeaseClock.ofSystem(leases);
+        leaseClock = leases.periodNanos() == 0 ? null : LeaseClock.of(leases, replica.environment());
     }
 
     @Override
@@ -92,7 +92,8 @@ public final class Reads implements ReadRequest.Owner {
 
     /** Implements {@code LocalReads.Owner.prove}. Any thread. */
     public void prove(Runnable ended) {
-        long deadlineNanos = System.nanoTime() + options.commandTimeout().toNanos();
+        long deadlineNanos =
+                replica.environment().nanoTime() + options.commandTimeout().toNanos();
         ReadRequest<Boolean> question = new ReadRequest<>(this, deadlineNanos, false, () -> true);
         question.future.whenComplete(
                 (confirmed, failure) -> node.applier().run(ended)); // as a separate task, after the present one

@@ -15,7 +15,6 @@ import dev.handover.replication.internal.values.NodeOptions;
 import dev.handover.replication.protocol.Effect;
 import dev.handover.replication.protocol.Event;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -92,15 +91,15 @@ public final class Transfers {
             String why,
             CompletableFuture<TransferResult> future,
             UnaryOperator<Runnable> caller) {
-        asked.put(++lastId, new Asked(future, caller, System.nanoTime()));
+        asked.put(++lastId, new Asked(future, caller, replica.environment().nanoTime()));
         replica.step(new Event.Transfer(lastId, target, options.drainTimeout().toNanos(), why));
     }
 
     public void happened(Effect.Transfer step) {
-        long now = System.nanoTime();
+        long now = replica.environment().nanoTime();
         Asked transfer = asked.get(step.id());
         HaEvent event = new HaEvent.Transfer(
-                Instant.now(),
+                replica.environment().now(),
                 replica.self().node(),
                 replica.group(),
                 step.step(),
@@ -155,7 +154,8 @@ public final class Transfers {
     public void tick() {
         long bound =
                 3 * options.drainTimeout().toNanos() + options.commandTimeout().toNanos();
-        while (!asked.isEmpty() && System.nanoTime() - asked.firstEntry().getValue().askedNanos > bound) {
+        while (!asked.isEmpty()
+                && replica.environment().nanoTime() - asked.firstEntry().getValue().askedNanos > bound) {
             completions.fail(
                     asked.pollFirstEntry().getValue().future,
                     new OutcomeUnknownException(replica.label()

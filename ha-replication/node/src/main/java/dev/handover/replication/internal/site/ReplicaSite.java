@@ -4,6 +4,7 @@ import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.replication.SiteStatus;
 import dev.handover.replication.SiteStatus.State;
@@ -50,7 +51,7 @@ public final class ReplicaSite implements SitePeers.End {
     private final ReplicaSiteHost host;
     private final SiteLink link;
     private List<Held> held = new ArrayList<>();
-    private long lookedNanos = System.nanoTime() - LOOK_NANOS;
+    private long lookedNanos;
     private volatile boolean isRunning;
     private volatile boolean yields;
     private volatile long neededFrom = 1;
@@ -71,12 +72,17 @@ public final class ReplicaSite implements SitePeers.End {
 
     private ReplicaSite(ReplicaSiteHost.Owner replica, ReplicaProtocol core, SitePeers peers, ReplicaSiteHost host) {
         this.replica = replica;
+        lookedNanos = replica.environment().nanoTime() - LOOK_NANOS;
         this.core = core;
         this.peers = peers;
         this.host = host;
         OtherSite setting = peers.setting();
         link = new SiteLink(
                 host, core, replica.self(), replica.node().options().protocol(), setting.ids(), setting.second());
+    }
+
+    Environment environment() {
+        return replica.environment();
     }
 
     public Gate gate() {
@@ -235,7 +241,7 @@ public final class ReplicaSite implements SitePeers.End {
 
     /** Makes a request of an operator on the event loop. Any thread. */
     public <T> CompletableFuture<T> request(Function<SiteLink, CompletableFuture<T>> request) {
-        CompletableFuture<T> result = new CompletableFuture<>();
+        CompletableFuture<T> result = replica.environment().newFuture();
         replica.node().loop().run(() -> {
             CompletableFuture.completedFuture(link).thenCompose(request).whenComplete((value, failure) -> {
                 if (failure == null) {

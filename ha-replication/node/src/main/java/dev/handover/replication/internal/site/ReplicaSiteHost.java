@@ -110,7 +110,7 @@ public final class ReplicaSiteHost implements SiteHost {
 
     @Override
     public long nanos() {
-        return System.nanoTime();
+        return replica.environment().nanoTime();
     }
 
     @Override
@@ -120,7 +120,7 @@ public final class ReplicaSiteHost implements SiteHost {
 
     @Override
     public UUID newId() {
-        return UUID.randomUUID();
+        return replica.environment().randomUuid();
     }
 
     @Override

@@ -1,11 +1,12 @@
 package dev.handover.replication.internal.site;
 
 import dev.handover.GroupId;
+import dev.handover.internal.ApplicationFutures;
+import dev.handover.internal.Environment;
 import dev.handover.replication.SiteStatus;
 import dev.handover.replication.internal.history.SiteStart;
 import dev.handover.replication.site.Loss;
 import dev.handover.replication.site.SiteLink;
-import dev.handover.timing.Timers;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -31,7 +32,13 @@ public final class SiteRequests {
             return CompletableFuture.failedFuture(new IllegalArgumentException(
                     "this node knows no other site; set otherSite (handover.other-site, --other-site) on both sites"));
         }
-        return Timers.SHARED.orTimeout(request(group, site, start, argument), PATIENCE_SECONDS, TimeUnit.SECONDS);
+        Environment environment = site.environment();
+        return environment
+                .timers()
+                .orTimeout(
+                        ApplicationFutures.of(environment, request(group, site, start, argument)),
+                        PATIENCE_SECONDS,
+                        TimeUnit.SECONDS);
     }
 
     private static CompletableFuture<Map<String, Object>> request(
@@ -63,6 +70,10 @@ public final class SiteRequests {
     }
 
     private static Map<String, Object> fields(Loss loss) {
-        return Map.of("lastIndex", loss.lastIndex(), "since", loss.since(), "copies", loss.copies());
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("lastIndex", loss.lastIndex());
+        fields.put("since", loss.since());
+        fields.put("copies", loss.copies());
+        return fields;
     }
 }

@@ -1,7 +1,7 @@
 package dev.handover.replication.internal.slowness;
 
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
-import dev.handover.timing.Timers;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -12,18 +12,23 @@ import org.slf4j.Logger;
 final class CollectorTime {
     private static final Logger LOG = Loggers.of(CollectorTime.class);
 
+    private final Environment environment;
     private volatile List<GarbageCollectorMXBean> collectors = List.of();
     private boolean asked;
     private long takenMillis = -1;
+
+    CollectorTime(Environment environment) {
+        this.environment = environment;
+    }
 
     /**
      * Finds the collectors on another thread, because that takes tens of milliseconds. A process that never pauses does
      * not need them.
      */
     void begin() {
-        if (!asked) {
+        if (!asked && environment == Environment.SYSTEM) { // a simulated process has no collectors
             asked = true;
-            Timers.SHARED.execute(this::find);
+            environment.timers().execute(this::find);
         }
     }
 

@@ -5,6 +5,7 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.Role;
 import dev.handover.event.HaEvent;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.NodeScore;
@@ -80,17 +81,18 @@ public final class SlownessMonitor implements NodeLoop.Observer {
     private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Host node;
+    private final Environment environment;
     private final PeerTimings peers = new PeerTimings();
     private final RoundTrips roundTrips = new RoundTrips();
-    private final SlownessJudge judge = new SlownessJudge(peers, System.nanoTime());
+    private final SlownessJudge judge;
     private final SlowTransfers transfers = new SlowTransfers();
-    private final CollectorTime collector = new CollectorTime();
+    private final CollectorTime collector;
     /** The groups whose cores were last given ranks in which this node is not lowered, although it is slow. */
     private final Set<GroupId> ledWhileSlow = new HashSet<>();
 
-    private long lookedNanos = System.nanoTime();
-    private long reportedNanos = lookedNanos;
-    private long turnUntilNanos = lookedNanos;
+    private long lookedNanos;
+    private long reportedNanos;
+    private long turnUntilNanos;
     private boolean reportedHandingOver;
     private boolean failed;
     private long skippedNanos;
@@ -100,6 +102,12 @@ public final class SlownessMonitor implements NodeLoop.Observer {
 
     public SlownessMonitor(Host node) {
         this.node = node;
+        environment = node.environment();
+        collector = new CollectorTime(environment);
+        lookedNanos = environment.nanoTime();
+        reportedNanos = lookedNanos;
+        turnUntilNanos = lookedNanos;
+        judge = new SlownessJudge(peers, lookedNanos);
     }
 
     /** Returns this node's score. Any thread. */
@@ -118,12 +126,12 @@ public final class SlownessMonitor implements NodeLoop.Observer {
     }
 
     private long now() {
-        return System.nanoTime() + skippedNanos;
+        return environment.nanoTime() + skippedNanos;
     }
 
     /** Takes the report of another node. On the transport's thread, which helps the event loop afterwards. */
     public void received(NodeId from, Message.Timings message) {
-        long arrivedNanos = System.nanoTime();
+        long arrivedNanos = environment.nanoTime();
         TimingReport report = TimingReport.decode(message.content());
         if (report == null) {
             LOG.debug("[{}] the timings of node {} have only {} bytes", node.self(), from, message.content().length);
@@ -178,7 +186,7 @@ public final class SlownessMonitor implements NodeLoop.Observer {
         }
         boolean snapshots = node.snapshotThread().hasWorkedSince(lookedNanos)
                 || node.transferThread().hasWorkedSince(lookedNanos);
-        lookedNanos = System.nanoTime();
+        lookedNanos = environment.nanoTime();
         judge.judge(new SlownessJudge.Measured(syncs, pausedNanos, collector.takeNanos(), snapshots), now());
         NodeScore before = score;
         NodeScore next = judge.score();
@@ -300,7 +308,7 @@ public final class SlownessMonitor implements NodeLoop.Observer {
                     syncs.medianMicros(),
                     syncs.loadPercent(),
                     judge.pausedPermille(),
-                    roundTrips.echo(peer, System.nanoTime()));
+                    roundTrips.echo(peer, environment.nanoTime()));
             node.transport().send(peer, new Envelope(NO_GROUP, from, new Message.Timings(report.encode())));
         }
     }

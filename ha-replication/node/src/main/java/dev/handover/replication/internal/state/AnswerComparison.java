@@ -11,7 +11,6 @@ import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.Message.Reply;
 import dev.handover.replication.protocol.Message.Status;
 import java.nio.ByteBuffer;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -106,7 +105,7 @@ public final class AnswerComparison {
     private final List<Point> untold = new ArrayList<>();
     private final Deque<Early> early = new ArrayDeque<>();
     private final Map<Told, Long> toldNanos = new HashMap<>();
-    private long sentNanos = System.nanoTime() - MIN_PAUSE_NANOS;
+    private long sentNanos;
     private boolean digestFailed;
 
     private final AtomicInteger compared = new AtomicInteger();
@@ -128,6 +127,7 @@ public final class AnswerComparison {
     AnswerComparison(ReplicaContext replica, StateMachine machine, BooleanSupplier failed) {
         this.failed = failed;
         this.replica = replica;
+        sentNanos = replica.environment().nanoTime() - MIN_PAUSE_NANOS;
         this.machine = machine;
         release = AnswerDigest.of(machine.implementationVersion());
         quietNanos = replica.node().options().failureTimeout().toNanos() / 2;
@@ -217,7 +217,7 @@ public final class AnswerComparison {
 
     /** Called after a batch was applied. */
     void applied() {
-        if (!untold.isEmpty() && System.nanoTime() - sentNanos >= MIN_PAUSE_NANOS) {
+        if (!untold.isEmpty() && replica.environment().nanoTime() - sentNanos >= MIN_PAUSE_NANOS) {
             tell();
         }
         if (!early.isEmpty()) {
@@ -245,7 +245,7 @@ public final class AnswerComparison {
     private void tell() {
         NodeId leader = replica.standing().leader();
         if (leader != null && !leader.equals(replica.self().node())) {
-            sentNanos = System.nanoTime();
+            sentNanos = replica.environment().nanoTime();
             replica.send(
                     leader,
                     new Message.Replies(untold.stream().map(Point::encode).toList())); // may be lost without harm
@@ -310,13 +310,19 @@ public final class AnswerComparison {
     }
 
     private void differ(NodeId node, Point point, Difference what) {
-        long now = System.nanoTime();
+        long now = replica.environment().nanoTime();
         Told told = new Told(node, what);
         Long before = toldNanos.get(told);
         if (before == null || now - before >= REPEAT_NANOS) {
             toldNanos.put(told, now);
             replica.publish(new HaEvent.ReplicasDiffer(
-                    Instant.now(), replica.self().node(), replica.group(), point.first(), point.last, node, what));
+                    replica.environment().now(),
+                    replica.self().node(),
+                    replica.group(),
+                    point.first(),
+                    point.last,
+                    node,
+                    what));
         }
     }
 }

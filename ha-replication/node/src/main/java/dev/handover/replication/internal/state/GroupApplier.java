@@ -4,6 +4,7 @@ import dev.handover.CommandRejectedException;
 import dev.handover.HandoverException;
 import dev.handover.NodeId;
 import dev.handover.event.HaEvent;
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.Command;
 import dev.handover.replication.InPlaceStateMachine;
@@ -28,7 +29,6 @@ import dev.handover.replication.storage.SnapshotInfo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -194,14 +194,17 @@ public final class GroupApplier {
 
     /** Restores the newest snapshot. This is the first task, and the progress of the following entries is logged. */
     public void start(RecoveredReplica recovered) {
-        OutboxState.appliesHere();
+        OutboxState.appliesHere(replica.node().applier().thread());
         SnapshotPosition newest = recovered.snapshot();
         if (!newest.isNone()) {
             restoreOrFail(() -> restoring.atStart(newest, this::begin, this::applyAgain), newest);
         }
         if (recovered.lastIndex() > newest.index()) {
             catchingUp = new SnapshotRestorer.Progress(
-                    replica.label() + " applies the log again: index", newest.index(), recovered.lastIndex());
+                    replica.environment(),
+                    replica.label() + " applies the log again: index",
+                    newest.index(),
+                    recovered.lastIndex());
         }
         if (!failed) {
             replica.applied(appliedIndex, 0, new Answers(List.of(), List.of()));
@@ -312,7 +315,7 @@ public final class GroupApplier {
             return process(entry);
         }
         replica.publish(new HaEvent.EntrySkipped(
-                Instant.now(), replica.self().node(), replica.group(), entry.index(), entry.epoch()));
+                replica.environment().now(), replica.self().node(), replica.group(), entry.index(), entry.epoch()));
         return sessions.skip(
                 entry,
                 MarkedAnswer.of(new CommandRejectedException("the command at index " + entry.index() + " of epoch "
@@ -362,6 +365,9 @@ public final class GroupApplier {
     void apply(List<LogEntry> entries, @Nullable Origin @Nullable [] waiting) {
         if (failed || stopped != null) {
             return;
+        }
+        if (replica.environment() != Environment.SYSTEM) { // a simulation may run each batch on another thread
+            OutboxState.appliesHere(replica.node().applier().thread());
         }
         int callers = waiting == null ? 0 : waiting.length;
         Answers answers = new Answers(new ArrayList<>(callers), new ArrayList<>());

@@ -30,7 +30,7 @@ public final class GroupOutbox {
     public GroupOutbox(String label, StateMachine machine, LongSupplier wallClockMillis) {
         this.label = label;
         outbox = machine.outbox();
-        state = outbox == null ? new OutboxState() : OutboxParts.state(outbox);
+        state = outbox == null ? new OutboxState(wallClockMillis) : OutboxParts.state(outbox);
         state.begin(label, wallClockMillis);
     }
 

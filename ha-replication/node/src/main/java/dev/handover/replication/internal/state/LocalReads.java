@@ -98,7 +98,8 @@ public final class LocalReads {
             return;
         }
         long age = maxAge.toNanos();
-        Bounded wanted = new Bounded(read, age, earlier(read.deadlineNanos, System.nanoTime() + age));
+        Bounded wanted = new Bounded(
+                read, age, earlier(read.deadlineNanos, replica.environment().nanoTime() + age));
         if (!answered(wanted)) {
             bounded.add(wanted);
             anybodyWaits = true;
@@ -114,7 +115,7 @@ public final class LocalReads {
     }
 
     private boolean isYoungerThan(long nanos) {
-        return proven && System.nanoTime() - provenNanos <= nanos;
+        return proven && replica.environment().nanoTime() - provenNanos <= nanos;
     }
 
     private boolean answered(Bounded wanted) {
@@ -172,7 +173,7 @@ public final class LocalReads {
 
     private void expire() {
         look();
-        long now = System.nanoTime();
+        long now = replica.environment().nanoTime();
         for (Bounded wanted : bounded) {
             if (now - wanted.untilNanos >= 0) {
                 wanted.read.fail(new StaleReadException(replica.label() + " cannot prove that its copy is at most "

@@ -4,7 +4,6 @@ import dev.handover.HandoverException;
 import dev.handover.replication.internal.calls.Applier;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.threads.Answer;
-import dev.handover.timing.Timers;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -23,7 +22,7 @@ public final class SnapshotQuestion implements Applier.Question {
         this.replica = replica;
         this.snapshots = snapshots;
         future = new Answer<>(replica.node().applier());
-        deadlineNanos = System.nanoTime() + timeoutNanos();
+        deadlineNanos = replica.environment().nanoTime() + timeoutNanos();
     }
 
     /** Requests a snapshot of everything that is applied now. Any thread. */
@@ -42,7 +41,7 @@ public final class SnapshotQuestion implements Applier.Question {
     }
 
     private void begin() {
-        deadlineNanos = System.nanoTime() + SnapshotTaker.PATIENCE * timeoutNanos();
+        deadlineNanos = replica.environment().nanoTime() + SnapshotTaker.PATIENCE * timeoutNanos();
         replica.node().applier().keepWaiting(this);
         snapshots.ask(future);
         lookAgain();
@@ -51,7 +50,7 @@ public final class SnapshotQuestion implements Applier.Question {
     /** Checks the progress regularly on the applier thread, because the thread that writes snapshots may be blocked. */
     private void lookAgain() {
         if (!future.isDone()) {
-            Timers.SHARED.after(timeoutNanos(), TimeUnit.NANOSECONDS, () -> {
+            replica.environment().timers().after(timeoutNanos(), TimeUnit.NANOSECONDS, () -> {
                 replica.node().applier().run(snapshots::look);
                 lookAgain();
             });

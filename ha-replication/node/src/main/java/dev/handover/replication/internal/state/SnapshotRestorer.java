@@ -1,5 +1,6 @@
 package dev.handover.replication.internal.state;
 
+import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.calls.Applier;
@@ -24,21 +25,25 @@ public final class SnapshotRestorer {
 
     /** Logs the progress of a long operation, at most once a second. */
     static final class Progress {
+        private final Environment environment;
         private final String what;
         private final long from;
         private final long target;
-        private final long beganNanos = System.nanoTime();
-        private long saidNanos = beganNanos;
+        private final long beganNanos;
+        private long saidNanos;
 
         /** @param what beginning of the log line */
-        Progress(String what, long from, long target) {
+        Progress(Environment environment, String what, long from, long target) {
+            this.environment = environment;
+            beganNanos = environment.nanoTime();
+            saidNanos = beganNanos;
             this.what = what;
             this.from = from;
             this.target = target;
         }
 
         void at(long position) {
-            long now = System.nanoTime();
+            long now = environment.nanoTime();
             if (now - saidNanos >= SAY_NANOS) {
                 saidNanos = now;
                 LOG.info(
@@ -56,7 +61,7 @@ public final class SnapshotRestorer {
         }
 
         long millis() {
-            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
+            return TimeUnit.NANOSECONDS.toMillis(environment.nanoTime() - beganNanos);
         }
     }
 
@@ -79,6 +84,7 @@ public final class SnapshotRestorer {
      */
     Sessions restore(SnapshotInfo info, boolean newer) throws IOException {
         Progress progress = new Progress(
+                replica.environment(),
                 replica.label() + " restores the snapshot at index "
                         + info.position().index() + ": byte",
                 0,
@@ -136,7 +142,8 @@ public final class SnapshotRestorer {
     }
 
     private void replayLog(long after, long upTo, Consumer<LogEntry> replay) throws IOException {
-        Progress progress = new Progress(replica.label() + " applies the log again: index", after, upTo);
+        Progress progress =
+                new Progress(replica.environment(), replica.label() + " applies the log again: index", after, upTo);
         long next = after + 1;
         while (next <= upTo) {
             List<LogEntry> entries = store.read(next, upTo, READ_BYTES);

@@ -46,7 +46,7 @@ public final class SnapshotTaker {
 
     // Used only on the applier thread.
     private long bytesSince;
-    private long begunNanos = System.nanoTime();
+    private long begunNanos;
     private long newestIndex;
     private @Nullable Writing running;
     private List<CompletableFuture<Long>> waiting = new ArrayList<>();
@@ -59,6 +59,7 @@ public final class SnapshotTaker {
 
     SnapshotTaker(ReplicaContext replica, StateMachine machine, GroupApplier applied) {
         this.replica = replica;
+        begunNanos = replica.environment().nanoTime();
         this.applied = applied;
         this.machine = machine;
         everyBytes = replica.node().options().snapshotBytes();
@@ -86,17 +87,18 @@ public final class SnapshotTaker {
         }
         newestIndex = Math.max(newestIndex, index);
         bytesSince = 0;
-        begunNanos = System.nanoTime();
+        begunNanos = replica.environment().nanoTime();
     }
 
     /** Begins a snapshot if it is due. */
     public void look() {
-        boolean due = bytesSince >= everyBytes || (bytesSince > 0 && System.nanoTime() - begunNanos >= everyNanos);
+        boolean due = bytesSince >= everyBytes
+                || (bytesSince > 0 && replica.environment().nanoTime() - begunNanos >= everyNanos);
         if (running == null && !none && !stopped && (due || !waiting.isEmpty())) {
             begin();
         }
         if (!askers.isEmpty()) {
-            answerWhoWaitsInVain(System.nanoTime());
+            answerWhoWaitsInVain(replica.environment().nanoTime());
         }
     }
 
@@ -137,7 +139,7 @@ public final class SnapshotTaker {
             asker.complete(newestIndex);
         } else {
             waiting.add(asker);
-            askers.add(new Asker(asker, System.nanoTime()));
+            askers.add(new Asker(asker, replica.environment().nanoTime()));
             look();
         }
     }
@@ -149,7 +151,7 @@ public final class SnapshotTaker {
             return;
         }
         bytesSince = 0;
-        begunNanos = System.nanoTime();
+        begunNanos = replica.environment().nanoTime();
         List<CompletableFuture<Long>> askers = waiting;
         waiting = new ArrayList<>();
         StateSnapshot state;
@@ -185,7 +187,8 @@ public final class SnapshotTaker {
         }
         if (info != null) {
             newestIndex = Math.max(newestIndex, info.position().index());
-            replica.snapshotBoard().complete(info, Duration.ofNanos(System.nanoTime() - writing.begunNanos));
+            replica.snapshotBoard()
+                    .complete(info, Duration.ofNanos(replica.environment().nanoTime() - writing.begunNanos));
             tell(SnapshotStep.TAKEN, info.position().index(), info.bytes(), "");
             writing.askers.forEach(asker -> asker.complete(info.position().index()));
         } else if (failure != null) {
@@ -240,7 +243,7 @@ public final class SnapshotTaker {
         private final OutboxState.Content outbox;
         private final StateSnapshot state;
         private final List<CompletableFuture<Long>> askers;
-        private final long begunNanos = System.nanoTime();
+        private final long begunNanos = replica.environment().nanoTime();
         private volatile SnapshotContent.@Nullable Section written;
         // Used only on the applier thread.
         private long progress;

@@ -21,11 +21,12 @@ public final class AwaitedNodes {
 
     private final ReplicaContext replica;
     private final long patienceNanos;
-    private long reachedNanos = System.nanoTime();
+    private long reachedNanos;
     private List<NodeId> warnedOf = List.of();
 
     AwaitedNodes(ReplicaContext replica) {
         this.replica = replica;
+        reachedNanos = replica.environment().nanoTime();
         patienceNanos = replica.node().options().commandTimeout().toNanos();
     }
 

@@ -17,13 +17,14 @@ public final class ClockSkewDetector {
     private static final int WINDOWS = 3;
 
     private final String label;
-    private long windowSinceNanos = System.nanoTime();
+    private long windowSinceNanos;
     private long least = Long.MAX_VALUE;
     private int windows;
     private boolean said;
     private volatile long differenceMillis;
 
-    ClockSkewDetector(String label) {
+    ClockSkewDetector(String label, long nowNanos) {
+        windowSinceNanos = nowNanos;
         this.label = label;
     }
 

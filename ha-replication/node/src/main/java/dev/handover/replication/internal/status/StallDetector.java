@@ -5,7 +5,6 @@ import dev.handover.coordination.StoreDescription;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.values.StoreProblem;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -111,6 +110,7 @@ final class StallDetector {
     }
 
     private void publish(boolean over, String detail) {
-        replica.publish(new HaEvent.Stalled(Instant.now(), replica.self().node(), replica.group(), over, detail));
+        replica.publish(
+                new HaEvent.Stalled(replica.environment().now(), replica.self().node(), replica.group(), over, detail));
     }
 }

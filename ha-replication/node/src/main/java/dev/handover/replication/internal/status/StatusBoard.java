@@ -47,7 +47,7 @@ public final class StatusBoard {
             this.applied = applied;
             this.inSync = inSync;
             this.timeout = timeout;
-            this.deadlineNanos = System.nanoTime() + NodeOptions.nanosOfWait(timeout);
+            this.deadlineNanos = board.replica.environment().nanoTime() + NodeOptions.nanosOfWait(timeout);
             future = new Answer<>(board.replica.node().applier());
         }
 
@@ -81,7 +81,7 @@ public final class StatusBoard {
         this.asker = asker;
         lostCopies = new LostCopies(replica);
         awaitedNodes = new AwaitedNodes(replica);
-        clock = new ClockSkewDetector(replica.label());
+        clock = new ClockSkewDetector(replica.label(), replica.environment().nanoTime());
         stall = new StallDetector(replica);
         redundancy = new RedundancyMonitor(
                 replica.self().node(), replica.node().options().protocol().learner());

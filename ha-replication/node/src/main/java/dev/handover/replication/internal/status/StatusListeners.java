@@ -73,7 +73,7 @@ public final class StatusListeners {
     /** Notifies listeners and events of the changes since that state. */
     public void tell(Standing before, Effect.StatusChanged changed) {
         tellListeners();
-        Instant at = Instant.now();
+        Instant at = replica.environment().now();
         NodeId self = replica.self().node();
         GroupId group = replica.group();
         if (before.role() != changed.role()) {
@@ -86,7 +86,8 @@ public final class StatusListeners {
             Redundancy redundancy = board.redundancy().follow(configuration);
             if (redundancy != null) {
                 String reason = configuration.reason() + awaited(changed);
-                board.redundancyLog().changed(redundancy, reason, System.nanoTime());
+                board.redundancyLog()
+                        .changed(redundancy, reason, replica.environment().nanoTime());
                 replica.publish(
                         new HaEvent.RedundancyChanged(at, self, group, redundancy, configuration.epoch(), reason));
             }
@@ -103,8 +104,14 @@ public final class StatusListeners {
         board.standing(told);
         NodeId self = replica.self().node();
         replica.publish(new HaEvent.RoleChanged(
-                Instant.now(), self, replica.group(), before.role(), Role.FAULTED, before.epoch(), reason));
-        replica.publish(new HaEvent.ReplicaFaulted(Instant.now(), self, replica.group(), reason));
+                replica.environment().now(),
+                self,
+                replica.group(),
+                before.role(),
+                Role.FAULTED,
+                before.epoch(),
+                reason));
+        replica.publish(new HaEvent.ReplicaFaulted(replica.environment().now(), self, replica.group(), reason));
         tellListeners();
     }
 

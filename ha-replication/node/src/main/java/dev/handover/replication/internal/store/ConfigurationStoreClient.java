@@ -15,8 +15,6 @@ import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.FeatureLevels;
 import dev.handover.replication.protocol.RecoveredReplica;
 import dev.handover.replication.recovery.SkippedEntries;
-import dev.handover.timing.Timers;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -156,7 +154,7 @@ public final class ConfigurationStoreClient {
         if (rolledBack.getAndSet(back) != back) {
             replica.storeRolledBack(back);
             replica.publish(new HaEvent.StoreRolledBack(
-                    Instant.now(),
+                    replica.environment().now(),
                     replica.self().node(),
                     replica.group(),
                     known.epoch(),
@@ -196,7 +194,9 @@ public final class ConfigurationStoreClient {
      * before an operator acts.
      */
     private void postLater(Event event) {
-        Timers.SHARED.after(ROLLED_BACK_PAUSE_MILLIS, TimeUnit.MILLISECONDS, () -> replica.post(event));
+        replica.environment()
+                .timers()
+                .after(ROLLED_BACK_PAUSE_MILLIS, TimeUnit.MILLISECONDS, () -> replica.post(event));
     }
 
     /**
@@ -208,7 +208,7 @@ public final class ConfigurationStoreClient {
             if (failure == null) {
                 replica.skip(skipped);
             } else if (!closed) {
-                Timers.SHARED.after(1, TimeUnit.SECONDS, () -> readSkippedEntries(configuration));
+                replica.environment().timers().after(1, TimeUnit.SECONDS, () -> readSkippedEntries(configuration));
             }
         });
     }

@@ -11,7 +11,6 @@ import dev.handover.replication.internal.history.SiteStart;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.RecoveredReplica;
 import dev.handover.replication.recovery.GroupRemoval;
-import dev.handover.timing.Timers;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -148,10 +147,12 @@ final class NewGroupCheck {
             LOG.atLevel(level).log("{} {}", replica.label(), waits);
         }
         CompletableFuture<T> unknown = new CompletableFuture<>();
-        Timers.SHARED.after(
-                PAUSE_MILLIS,
-                TimeUnit.MILLISECONDS,
-                () -> unknown.completeExceptionally(new IOException(waits, cause)));
+        replica.environment()
+                .timers()
+                .after(
+                        PAUSE_MILLIS,
+                        TimeUnit.MILLISECONDS,
+                        () -> unknown.completeExceptionally(new IOException(waits, cause)));
         return unknown;
     }
 

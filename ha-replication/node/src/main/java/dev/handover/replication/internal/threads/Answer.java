@@ -1,5 +1,6 @@
 package dev.handover.replication.internal.threads;
 
+import dev.handover.internal.Environment;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -11,7 +12,7 @@ import java.util.concurrent.TimeoutException;
  */
 public class Answer<T> extends CompletableFuture<T> {
     /** The object that completes futures, on its own threads. */
-    public interface Source {
+    public interface Source extends Environment.Holder {
         /**
          * Returns if the calling thread may wait for an answer.
          *
@@ -42,6 +43,7 @@ public class Answer<T> extends CompletableFuture<T> {
     public T join() {
         if (!isDone()) {
             source.checkMayWait();
+            source.environment().beforeJoin(this);
         }
         return super.join();
     }
@@ -50,15 +52,17 @@ public class Answer<T> extends CompletableFuture<T> {
     public T get() throws InterruptedException, ExecutionException {
         if (!isDone()) {
             source.checkMayWait();
+            source.environment().beforeGet(this, Environment.FOREVER);
         }
         return super.get();
     }
 
     @Override
     public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
-        if (timeout > 0 && !isDone()) {
-            source.checkMayWait();
+        if (timeout <= 0 || isDone()) {
+            return super.get(timeout, unit);
         }
-        return super.get(timeout, unit);
+        source.checkMayWait();
+        return super.get(source.environment().beforeGet(this, unit.toNanos(timeout)), TimeUnit.NANOSECONDS);
     }
 }

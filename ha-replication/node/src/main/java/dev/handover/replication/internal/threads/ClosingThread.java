@@ -1,7 +1,9 @@
 package dev.handover.replication.internal.threads;
 
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
+import dev.handover.internal.Environment;
+import dev.handover.internal.ManagedThread;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Closes a node, or one of its groups, on a separate thread that is never interrupted. Applications often close nodes
@@ -15,37 +17,34 @@ public final class ClosingThread {
      *
      * @param waits false if the calling thread must not be blocked until the end
      */
-    public static void run(String name, boolean waits, Runnable closing) {
+    public static void run(Environment environment, String name, boolean waits, Runnable closing) {
         if (!waits) {
-            new Thread(closing, name).start();
+            ManagedThread closer = environment.newThread(name, closing);
+            if (!Thread.currentThread().isDaemon()) {
+                closer.keepsProcessAlive();
+            }
+            closer.start();
             return;
         }
-        FutureTask<?> task = new FutureTask<>(closing, null);
-        Thread closer = new Thread(task, name);
-        closer.setDaemon(true); // the calling thread waits for it
+        CompletableFuture<@Nullable Throwable> ended = new CompletableFuture<>();
+        Runnable task = () -> ended.complete(failureOf(closing));
         try {
-            closer.start();
+            environment.newThread(name, task).start();
         } catch (OutOfMemoryError e) { // no more threads can be created
             task.run();
         }
-        boolean interrupted = false;
+        Throwable failure = environment.join(ended); // each step of closing has a time limit
+        if (failure != null) {
+            throw failure instanceof RuntimeException cause ? cause : new IllegalStateException(failure);
+        }
+    }
+
+    private static @Nullable Throwable failureOf(Runnable closing) {
         try {
-            while (true) {
-                try {
-                    task.get();
-                    return;
-                } catch (InterruptedException e) {
-                    interrupted = true; // continue to wait: each step of closing has a time limit
-                } catch (ExecutionException e) {
-                    throw e.getCause() instanceof RuntimeException cause
-                            ? cause
-                            : new IllegalStateException(e.getCause());
-                }
-            }
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
+            closing.run();
+            return null;
+        } catch (Throwable e) {
+            return e;
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.handover.replication.internal.threads;
 
 import dev.handover.NodeId;
+import dev.handover.internal.ManagedThread;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -28,9 +29,9 @@ public final class FatalErrorReport {
     }
 
     /** Returns the reason for callers and the log. */
-    public String reason(Thread thread, Throwable e) {
+    public String reason(ManagedThread thread, Throwable e) {
         try {
-            return "thread " + thread.getName() + " has ended: " + e + ". It has stopped itself; restart the process"
+            return "thread " + thread.name() + " has ended: " + e + ". It has stopped itself; restart the process"
                     + (e instanceof OutOfMemoryError
                             ? ", with more memory if it has no leak"
                             : ", and report this with the log's lines before it");

@@ -1,9 +1,9 @@
 package dev.handover.replication.internal.threads;
 
+import dev.handover.internal.ManagedThread;
 import dev.handover.logging.Loggers;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
@@ -39,7 +39,7 @@ final class Mailbox {
      */
     private final AtomicBoolean asleep = new AtomicBoolean();
 
-    private volatile @Nullable Thread consumer;
+    private final ManagedThread consumer;
 
     /** The task that is being run, and the next one. Written by the consumer. */
     private final AtomicReference<@Nullable Task> current = new AtomicReference<>();
@@ -48,13 +48,9 @@ final class Mailbox {
     /** Number of completed tasks and parts of tasks. Written by the consumer. */
     private final ProgressCounter steps = new ProgressCounter();
 
-    Mailbox(boolean watched) {
+    Mailbox(ManagedThread consumer, boolean watched) {
+        this.consumer = consumer;
         this.watched = watched;
-    }
-
-    /** Makes the calling thread the consumer. */
-    void consumedByThisThread() {
-        consumer = Thread.currentThread();
     }
 
     /** Posts a task and wakes the consumer; returns false if the mailbox is closed. */
@@ -86,7 +82,7 @@ final class Mailbox {
     /** Wakes the consumer if it sleeps. */
     void wake() {
         if (asleep.get() && asleep.compareAndSet(true, false)) {
-            LockSupport.unpark(consumer);
+            consumer.wake();
         }
     }
 
@@ -188,29 +184,18 @@ final class Mailbox {
         }
     }
 
-    /** Sleeps until there is a task, for at most this time. */
-    void await(long nanos) {
-        asleep.set(true); // set before the check, so that a thread that posts after it wakes the consumer
-        sleep(head.get() == null, nanos);
-    }
-
     /**
-     * Sleeps while another thread runs tasks in place of the consumer, for at most this time. The caller then checks
-     * whether there is something to do.
+     * Notes that the consumer is about to sleep, so that a thread that posts a task from now on wakes it. The consumer
+     * checks only afterwards whether it has a reason to sleep, and calls {@link #woke} in either case.
      */
-    void awaitWhile(AtomicBoolean opening, long nanos) {
+    void sleeps() {
         asleep.set(true);
-        sleep(opening.get(), nanos);
     }
 
-    private void sleep(boolean reason, long nanos) {
-        if (reason) {
-            LockSupport.parkNanos(this, nanos);
-        }
+    /** Ends {@link #sleeps}. */
+    void woke() {
         asleep.set(false);
-        // Clears an interrupted flag that a state machine or listener may have set on this thread. Otherwise, the
-        // thread could not sleep any longer.
-        Thread.interrupted();
+        Thread.interrupted(); // a state machine or listener may have set it on this thread
     }
 
     private static @Nullable Task inOrder(@Nullable Task newest) {

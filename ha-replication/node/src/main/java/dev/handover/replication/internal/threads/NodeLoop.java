@@ -2,6 +2,7 @@ package dev.handover.replication.internal.threads;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.Beats;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.Message;
@@ -103,7 +104,7 @@ public final class NodeLoop extends Worker {
 
     private List<Member> touched = new ArrayList<>();
     private List<Member> flushing = new ArrayList<>();
-    private long nowNanos = System.nanoTime();
+    private long nowNanos = environment.nanoTime();
     private long nextTickNanos = nowNanos;
     private long lookedNanos = nowNanos;
     private volatile boolean silent;
@@ -113,11 +114,12 @@ public final class NodeLoop extends Worker {
     private long pausedNanos;
 
     public NodeLoop(
+            Environment environment,
             String name,
             ProtocolOptions options,
             Function<GroupId, @Nullable Member> byGroup,
             Predicate<Runnable> sender) {
-        super(name);
+        super(environment, name);
         this.byGroup = byGroup;
         this.sender = sender;
         tailBytes = options.tailBytes();
@@ -182,7 +184,7 @@ public final class NodeLoop extends Worker {
     }
 
     public void readClock() {
-        nowNanos = System.nanoTime();
+        nowNanos = environment.nanoTime();
     }
 
     public void touched(Member replica) {

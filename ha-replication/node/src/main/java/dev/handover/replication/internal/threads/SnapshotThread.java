@@ -1,5 +1,6 @@
 package dev.handover.replication.internal.threads;
 
+import dev.handover.internal.Environment;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -10,7 +11,7 @@ import java.util.function.BooleanSupplier;
 public final class SnapshotThread extends Worker {
     private final BooleanSupplier look;
     private final long everyNanos;
-    private long lastNanos = System.nanoTime();
+    private long lastNanos = environment.nanoTime();
     private boolean again = true;
     private volatile long workedNanos = lastNanos;
 
@@ -19,8 +20,8 @@ public final class SnapshotThread extends Worker {
      *
      * @param look returns whether to call it again
      */
-    public SnapshotThread(String name, long everyMillis, BooleanSupplier look) {
-        super(name);
+    public SnapshotThread(Environment environment, String name, long everyMillis, BooleanSupplier look) {
+        super(environment, name);
         this.look = look;
         everyNanos = TimeUnit.MILLISECONDS.toNanos(everyMillis);
     }
@@ -37,7 +38,7 @@ public final class SnapshotThread extends Worker {
 
     @Override
     public long afterBatch(boolean any) {
-        long now = System.nanoTime();
+        long now = environment.nanoTime();
         if (any) {
             workedNanos = now;
         }

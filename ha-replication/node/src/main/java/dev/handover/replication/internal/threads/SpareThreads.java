@@ -1,12 +1,12 @@
 package dev.handover.replication.internal.threads;
 
-import dev.handover.io.SystemExit;
+import dev.handover.internal.Environment;
+import dev.handover.internal.ManagedThread;
 import dev.handover.logging.Loggers;
 import java.util.ArrayDeque;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,15 +21,19 @@ public final class SpareThreads {
     /** Maximal number of threads. If callbacks block all of them, further tasks wait. */
     static final int MOST = 32;
 
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final Environment environment;
     private final String name;
     // Guarded by this.
     private final Queue<Runnable> tasks = new ArrayDeque<>();
-    private final Set<Thread> threads = new HashSet<>();
+    private final List<ManagedThread> threads = new ArrayList<>();
     private int started;
     private int begun;
     private int begunBefore;
 
-    public SpareThreads(String name) {
+    public SpareThreads(Environment environment, String name) {
+        this.environment = environment;
         this.name = name;
     }
 
@@ -52,14 +56,13 @@ public final class SpareThreads {
     }
 
     private void startThread() {
-        Thread thread = new Thread(this::work, name + "-" + ++started);
-        thread.setDaemon(true);
+        ManagedThread thread = environment.newThread(name + "-" + ++started, this::work);
         try {
             thread.start(); // the thread waits for this lock before it takes a task
             threads.add(thread);
         } catch (OutOfMemoryError e) {
             // No more threads can be created: the tasks wait for an existing one, or for the next call.
-            Loggers.failure(LOG, Level.ERROR, "Thread {} cannot be started, callbacks wait", thread.getName(), e);
+            Loggers.failure(LOG, Level.ERROR, "Thread {} cannot be started, callbacks wait", thread.name(), e);
         }
     }
 
@@ -80,8 +83,8 @@ public final class SpareThreads {
     private synchronized @Nullable Runnable next() {
         Runnable task = tasks.poll();
         if (task == null) {
-            threads.remove(Thread.currentThread());
-            notifyAll();
+            threads.removeIf(ManagedThread::isCurrent);
+            environment.wakeAll(this);
         } else {
             begun++;
         }
@@ -89,38 +92,38 @@ public final class SpareThreads {
     }
 
     public synchronized boolean isCurrentThread() {
-        return threads.contains(Thread.currentThread());
+        for (int i = 0; i < threads.size(); i++) {
+            if (threads.get(i).isCurrent()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Waits until all tasks are done, and interrupts callbacks that do not return in time. */
     public void finish(long millis) {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        long deadline = environment.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         boolean interrupted = false;
-        List<Thread> blocked;
+        List<ManagedThread> blocked;
         synchronized (this) {
-            int own = threads.contains(Thread.currentThread()) ? 1 : 0;
+            int own = isCurrentThread() ? 1 : 0;
             while (threads.size() > own) {
-                threads.removeIf(SystemExit::isCalledBy); // a thread that has called System.exit cannot end
-                long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
+                threads.removeIf(ManagedThread::isInSystemExit); // a thread that has called System.exit cannot end
+                long left = deadline - environment.nanoTime();
                 if (left <= 0) {
                     break;
                 }
                 try {
                     look();
-                    wait(Math.min(left, 50));
+                    environment.waitOn(this, Math.min(left, CHECK_NANOS));
                 } catch (InterruptedException e) {
                     interrupted = true; // closing continues; the flag is restored at the end
                 }
             }
-            blocked = threads.stream()
-                    .filter(thread -> thread != Thread.currentThread())
-                    .toList();
+            blocked = threads.stream().filter(thread -> !thread.isCurrent()).toList();
         }
-        for (Thread thread : blocked) {
-            LOG.warn(
-                    "A callback on thread {} has not returned within {} ms; it is interrupted",
-                    thread.getName(),
-                    millis);
+        for (ManagedThread thread : blocked) {
+            LOG.warn("A callback on thread {} has not returned within {} ms; it is interrupted", thread.name(), millis);
             thread.interrupt();
         }
         if (interrupted) {

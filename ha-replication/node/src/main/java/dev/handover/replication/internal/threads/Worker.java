@@ -1,11 +1,11 @@
 package dev.handover.replication.internal.threads;
 
-import dev.handover.io.SystemExit;
+import dev.handover.internal.Environment;
+import dev.handover.internal.ManagedThread;
 import dev.handover.logging.Loggers;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -15,7 +15,7 @@ import org.slf4j.Logger;
  * running the tasks that it has posted, which costs less than waking a thread. The thread that runs tasks holds {@link
  * #running}, so that only one thread does at a time and sees all changes of the previous one.
  */
-public abstract class Worker {
+public abstract class Worker implements Environment.Holder {
     /** A task that runs a {@link Runnable}. */
     public static final class RunnableTask extends Task {
         private final Runnable task;
@@ -32,17 +32,18 @@ public abstract class Worker {
 
     private static final Logger LOG = Loggers.of(Worker.class);
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long EXIT_CHECK_MILLIS = 50;
+    private static final long EXIT_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int LAST_ATTEMPTS = 10;
-    /** Interval at which this thread checks whether a helping thread has finished, which normally takes far less. */
+    /** Time after which this thread checks whether a helping thread has finished, which normally takes far less. */
     private static final long HELPED_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     /** Maximal delay with which this thread may wake for work that a helping thread has found to be due. */
     private static final long EARLY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
+    protected final Environment environment;
     private final Mailbox mailbox;
     private final AtomicBoolean running = new AtomicBoolean();
-    private final Thread thread;
+    private final ManagedThread thread;
     private volatile boolean ending;
     private volatile boolean killed;
     private volatile @Nullable Throwable helperFailure;
@@ -56,19 +57,32 @@ public abstract class Worker {
     private final Runnable ended = this::ended;
     /** Time at which the thread wakes by itself. */
     private volatile long asleepUntilNanos;
+    // Used only by this thread.
+    private boolean slept;
+    /** Whether this thread holds {@link #running} for good. */
+    private boolean keepsRunning;
+    /** Length of the last wait for a helping thread, and the number of steps at its beginning. */
+    private long helpedNanos = HELPED_NANOS;
 
-    public Worker(String name) {
-        this(name, false);
+    private long helpedSteps = -1;
+
+    public Worker(Environment environment, String name) {
+        this(environment, name, false);
     }
 
     /**
      * Creates a worker. If it is watched, {@link #heldUp} reaches all waiting tasks, including those that the thread
      * has already taken.
      */
-    public Worker(String name, boolean watched) {
-        mailbox = new Mailbox(watched);
-        thread = new Thread(this::run, name);
-        thread.setDaemon(true);
+    public Worker(Environment environment, String name, boolean watched) {
+        this.environment = environment;
+        thread = environment.newLoop(name, this::turn);
+        mailbox = new Mailbox(thread, watched);
+    }
+
+    @Override
+    public final Environment environment() {
+        return environment;
     }
 
     public final void start() {
@@ -109,7 +123,7 @@ public abstract class Worker {
         if (!running.compareAndSet(false, true)) {
             return;
         }
-        boolean slept = mailbox.standIn();
+        boolean stoodIn = mailbox.standIn();
         long sleepNanos = 0;
         try {
             mailbox.runAll();
@@ -119,12 +133,14 @@ public abstract class Worker {
         } finally {
             running.set(false);
         }
-        if (slept) {
+        if (stoodIn) {
             mailbox.standBack();
         } else {
             wakeForTasks(); // the thread may have waited for this one, and be asleep by now
         }
-        if (sleepNanos < IDLE_NANOS && System.nanoTime() + sleepNanos + EARLY_NANOS - asleepUntilNanos < 0) {
+        boolean due =
+                sleepNanos < IDLE_NANOS && environment.nanoTime() + sleepNanos + EARLY_NANOS - asleepUntilNanos < 0;
+        if (due || ending || killed) {
             mailbox.wake();
         }
     }
@@ -162,7 +178,7 @@ public abstract class Worker {
         mailbox.heldUp(forGood);
     }
 
-    public final Thread thread() {
+    public final ManagedThread thread() {
         return thread;
     }
 
@@ -187,7 +203,7 @@ public abstract class Worker {
     }
 
     public final boolean isCurrentThread() {
-        return Thread.currentThread() == thread;
+        return thread.isCurrent();
     }
 
     /** Ends the thread after all waiting tasks. */
@@ -215,7 +231,7 @@ public abstract class Worker {
      * shutdown hooks.
      */
     public final boolean isInSystemExit() {
-        return SystemExit.isCalledBy(thread);
+        return thread.isInSystemExit();
     }
 
     /** Waits for the end of the thread; returns false if it does not end in time, or cannot end. */
@@ -224,15 +240,15 @@ public abstract class Worker {
             return false;
         }
         boolean interrupted = false;
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        long deadline = environment.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         while (thread.isAlive() && !isInSystemExit()) {
-            long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
+            long left = deadline - environment.nanoTime();
             if (left <= 0) {
-                LOG.warn("Thread {} has not ended within {} ms", thread.getName(), millis);
+                LOG.warn("Thread {} has not ended within {} ms", thread.name(), millis);
                 break;
             }
             try {
-                thread.join(Math.min(left, EXIT_CHECK_MILLIS));
+                thread.join(Math.min(left, EXIT_CHECK_NANOS));
             } catch (InterruptedException e) {
                 interrupted = true; // closing continues; the flag is restored at the end
             }
@@ -243,10 +259,13 @@ public abstract class Worker {
         return !thread.isAlive();
     }
 
-    private void run() {
-        mailbox.consumedByThisThread();
+    private long turn() {
         try {
-            work();
+            long sleepNanos = work();
+            if (sleepNanos != ManagedThread.END) {
+                return sleepNanos;
+            }
+            finish();
         } catch (Throwable e) { // may be a checked exception that was thrown unchecked
             killed = true;
             failure = e;
@@ -255,12 +274,13 @@ public abstract class Worker {
             insist(closeMailbox);
         }
         insist(ended);
+        return ManagedThread.END;
     }
 
     private void report() {
         Throwable e = Objects.requireNonNull(failure, "failure");
         whenFailed.accept(e);
-        LOG.error("Thread {} has ended, and with it all groups of this node stop", thread.getName(), e);
+        LOG.error("Thread {} has ended, and with it all groups of this node stop", thread.name(), e);
     }
 
     private void closeMailbox() {
@@ -292,33 +312,60 @@ public abstract class Worker {
                     return;
                 }
             }
-            LockSupport.parkNanos(this, AGAIN_NANOS);
+            environment.park(AGAIN_NANOS);
         }
     }
 
-    private void work() {
-        while (!killed) {
-            if (!running.compareAndSet(false, true)) {
-                mailbox.awaitWhile(running, HELPED_NANOS);
-                continue;
-            }
-            boolean any;
-            long sleepNanos;
-            try {
-                rethrow(helperFailure);
-                any = mailbox.runAll();
-                sleepNanos = Math.min(afterBatch(any), IDLE_NANOS);
-            } finally {
-                running.set(false);
-            }
-            if (!any) {
-                if (ending) {
-                    break;
-                }
-                asleepUntilNanos = System.nanoTime() + sleepNanos;
-                mailbox.await(sleepNanos);
-            }
+    /** Runs the waiting tasks once. Returns the time for which the thread may sleep, or {@link ManagedThread#END}. */
+    private long work() {
+        if (slept) {
+            slept = false;
+            mailbox.woke();
         }
+        if (killed) {
+            return ManagedThread.END;
+        }
+        if (!running.compareAndSet(false, true)) {
+            long nanos = nextHelpedNanos();
+            fallAsleep(nanos);
+            return running.get() ? nanos : 0;
+        }
+        boolean any;
+        long sleepNanos;
+        try {
+            rethrow(helperFailure);
+            any = mailbox.runAll();
+            sleepNanos = Math.max(0, Math.min(afterBatch(any), IDLE_NANOS));
+        } finally {
+            running.set(false);
+        }
+        if (any) {
+            return 0;
+        } else if (ending) {
+            return ManagedThread.END;
+        }
+        fallAsleep(sleepNanos);
+        return mailbox.hasTasks() ? 0 : sleepNanos;
+    }
+
+    private void fallAsleep(long nanos) {
+        asleepUntilNanos = environment.nanoTime() + nanos;
+        slept = true;
+        mailbox.sleeps();
+    }
+
+    /**
+     * Returns how long to wait for a helping thread. The time doubles while that thread is blocked in one task, because
+     * it wakes this one at its end if there is something to do.
+     */
+    private long nextHelpedNanos() {
+        long steps = mailbox.steps();
+        helpedNanos = steps == helpedSteps ? Math.min(2 * helpedNanos, IDLE_NANOS) : HELPED_NANOS;
+        helpedSteps = steps;
+        return helpedNanos;
+    }
+
+    private void finish() {
         keepOpening();
         if (killed) {
             mailbox.discard();
@@ -330,9 +377,10 @@ public abstract class Worker {
 
     /** Takes over the execution of tasks for good, so that no other thread can help. */
     private void keepOpening() {
-        while (!running.compareAndSet(false, true)) {
-            LockSupport.parkNanos(this, HELPED_NANOS);
+        while (!keepsRunning && !running.compareAndSet(false, true)) {
+            environment.park(Math.min(nextHelpedNanos(), AGAIN_NANOS));
         }
+        keepsRunning = true;
     }
 
     private static void rethrow(@Nullable Throwable failure) {

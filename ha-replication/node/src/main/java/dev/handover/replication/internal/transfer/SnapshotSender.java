@@ -33,12 +33,13 @@ public final class SnapshotSender {
     private long acked;
     private long next;
     private boolean answered;
-    private long heardNanos = System.nanoTime();
+    private long heardNanos;
     private long offeredNanos;
     private long movedNanos = heardNanos;
 
     SnapshotSender(ReplicaContext replica, ReplicaId to, long epoch, SnapshotSource source) {
         this.replica = replica;
+        heardNanos = replica.environment().nanoTime();
         this.to = to;
         this.epoch = epoch;
         this.source = source;
@@ -57,7 +58,7 @@ public final class SnapshotSender {
     }
 
     void offer() {
-        offeredNanos = System.nanoTime();
+        offeredNanos = replica.environment().nanoTime();
         SnapshotInfo info = source.info();
         replica.send(
                 to.node(),
@@ -75,7 +76,7 @@ public final class SnapshotSender {
     }
 
     void acknowledged(long position, boolean again) throws IOException {
-        heardNanos = System.nanoTime();
+        heardNanos = replica.environment().nanoTime();
         if (position < 0 || position > source.info().bytes()) {
             throw new IOException(
                     "it claims to have " + position + " of " + source.info().bytes() + " bytes");

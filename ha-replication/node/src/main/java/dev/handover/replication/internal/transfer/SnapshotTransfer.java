@@ -49,11 +49,13 @@ public final class SnapshotTransfer {
         final ReplicaId from;
         final SnapshotInfo info;
         final SnapshotSink sink;
-        final long begunNanos = System.nanoTime();
-        long heardNanos = begunNanos;
+        final long begunNanos;
+        long heardNanos;
         boolean completing;
 
-        Receiving(ReplicaId from, SnapshotInfo info, SnapshotSink sink) {
+        Receiving(ReplicaId from, SnapshotInfo info, SnapshotSink sink, long nowNanos) {
+            begunNanos = nowNanos;
+            heardNanos = nowNanos;
             this.from = from;
             this.info = info;
             this.sink = sink;
@@ -160,7 +162,11 @@ public final class SnapshotTransfer {
                     return; // completes the present one first; the offer is repeated
                 }
                 closeReceiving();
-                now = new Receiving(from, info, replica.store().snapshots().receive(info));
+                now = new Receiving(
+                        from,
+                        info,
+                        replica.store().snapshots().receive(info),
+                        replica.environment().nanoTime());
                 receiving = now;
                 LOG.info(
                         "{} receives a snapshot at index {}, {} bytes, from {}, and has {} of it",
@@ -195,7 +201,7 @@ public final class SnapshotTransfer {
             return; // of a transfer that has ended
         }
         try {
-            now.heardNanos = System.nanoTime();
+            now.heardNanos = replica.environment().nanoTime();
             long position = now.sink.position();
             if (chunk.offset() > position) {
                 answer(now, position, SnapshotAnswer.AGAIN);
@@ -239,7 +245,7 @@ public final class SnapshotTransfer {
                 throw new IOException("the log's disk has failed");
             }
             SnapshotInfo info = now.sink.commit();
-            board().complete(info, Duration.ofNanos(System.nanoTime() - now.begunNanos));
+            board().complete(info, Duration.ofNanos(replica.environment().nanoTime() - now.begunNanos));
             closeReceiving();
             replica.tellSnapshot(SnapshotStep.RECEIVED, info.position().index(), info.bytes(), "from " + now.from);
             replica.post(new Event.SnapshotReceived(info.position(), info.lineage()));
@@ -269,7 +275,7 @@ public final class SnapshotTransfer {
      * transfers.
      */
     public boolean look() {
-        long now = System.nanoTime();
+        long now = replica.environment().nanoTime();
         for (SnapshotSender one : List.copyOf(sending.values())) {
             try {
                 if (now - one.heardNanos() > patienceNanos) {

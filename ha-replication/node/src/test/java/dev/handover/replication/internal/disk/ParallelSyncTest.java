@@ -3,6 +3,7 @@ package dev.handover.replication.internal.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import dev.handover.internal.Environment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class ParallelSyncTest {
-    private final ParallelSync forces = new ParallelSync("test-forces");
+    private final ParallelSync forces = new ParallelSync(Environment.SYSTEM, "test-forces");
 
     @AfterEach
     void end() {

@@ -3,6 +3,7 @@ package dev.handover.replication.internal.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.ProtocolOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,7 +17,8 @@ class FailoverWarmUpTest {
 
     @Test
     void shouldRehearseUntilItIsEnoughAndLeaveNoThread() throws Exception {
-        FailoverWarmUp rehearsing = new FailoverWarmUp("rehearsal-to-the-end", ProtocolOptions.defaults());
+        FailoverWarmUp rehearsing =
+                new FailoverWarmUp(Environment.SYSTEM, "rehearsal-to-the-end", ProtocolOptions.defaults());
         rehearsing.start();
         Await.until("the thread ends by itself", () -> !isThere("rehearsal-to-the-end"));
         assertThat(rehearsing.rounds()).isEqualTo(250);
@@ -25,9 +27,11 @@ class FailoverWarmUpTest {
 
     @Test
     void shouldEndAtOnceWhenItIsTold() {
-        FailoverWarmUp rehearsing = new FailoverWarmUp("rehearsal-cut-short", ProtocolOptions.defaults());
+        FailoverWarmUp rehearsing =
+                new FailoverWarmUp(Environment.SYSTEM, "rehearsal-cut-short", ProtocolOptions.defaults());
         rehearsing.end(1000); // before the start: there is nothing to end
-        FailoverWarmUp other = new FailoverWarmUp("rehearsal-cut-short", ProtocolOptions.defaults());
+        FailoverWarmUp other =
+                new FailoverWarmUp(Environment.SYSTEM, "rehearsal-cut-short", ProtocolOptions.defaults());
         other.start();
         other.end(5000);
         other.end(5000);

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class ClockSkewDetectorTest {
-    private final ClockSkewDetector watch = new ClockSkewDetector("[g b]");
+    private final ClockSkewDetector watch = new ClockSkewDetector("[g b]", System.nanoTime());
     private long nowNanos = System.nanoTime();
     private long nowMillis = 1_000_000_000;
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.Repetitions;
+import dev.handover.internal.Environment;
+import dev.handover.internal.ManagedThread;
 import dev.handover.replication.internal.calls.Admission;
 import dev.handover.replication.internal.calls.Applier;
 import dev.handover.replication.internal.state.GroupApplier;
@@ -18,8 +20,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,9 +50,13 @@ class QueuesTest {
     void shouldHandOverEverythingInTheOrderOfEachProducer() throws Exception {
         int producers = 4;
         int each = 50_000;
-        Mailbox mailbox = new Mailbox(true);
-        mailbox.consumedByThisThread();
         List<Numbered> opened = new ArrayList<>();
+        AtomicReference<Mailbox> consumed = new AtomicReference<>();
+        ManagedThread consumer = Environment.SYSTEM.newLoop(
+                "test-consumer", () -> opened.size() == producers * each ? ManagedThread.END : turn(consumed.get()));
+        Mailbox mailbox = new Mailbox(consumer, true);
+        consumed.set(mailbox);
+        consumer.start();
         for (int p = 0; p < producers; p++) {
             int producer = p;
             new Thread(() -> {
@@ -60,17 +66,22 @@ class QueuesTest {
                     })
                     .start();
         }
-        while (opened.size() < producers * each) {
-            if (!mailbox.runAll()) {
-                mailbox.await(TimeUnit.SECONDS.toNanos(10)); // a lost wake-up would show as the test's time-out
-            }
-        }
+        consumer.join(Environment.FOREVER); // a lost wake-up would show as the test's time-out
         int[] next = new int[producers];
         for (Numbered mail : opened) {
             assertThat(mail.number).isEqualTo(next[mail.producer]++);
         }
         mailbox.close();
         assertThat(mailbox.post(new Numbered(0, 0, opened))).isFalse();
+    }
+
+    private static long turn(Mailbox mailbox) {
+        mailbox.woke();
+        if (mailbox.runAll()) {
+            return 0;
+        }
+        mailbox.sleeps();
+        return mailbox.hasTasks() ? 0 : Environment.FOREVER;
     }
 
     /** Counts, on whatever thread, what two threads at a time would miscount. */
@@ -80,7 +91,7 @@ class QueuesTest {
         private long batches;
 
         Counter() {
-            super("test-counter");
+            super(Environment.SYSTEM, "test-counter");
         }
 
         @Override
@@ -160,7 +171,7 @@ class QueuesTest {
 
     @Test
     void shouldEndWhenAHelperFails() {
-        Worker failing = new Worker("test-failing") {
+        Worker failing = new Worker(Environment.SYSTEM, "test-failing") {
             @Override
             public long afterBatch(boolean any) {
                 if (any) {
@@ -181,7 +192,11 @@ class QueuesTest {
         List<Runnable> lent = new ArrayList<>();
         AtomicBoolean lends = new AtomicBoolean(true);
         NodeLoop loop = new NodeLoop(
-                "test-loop", ProtocolOptions.defaults(), group -> null, task -> lends.get() && lent.add(task));
+                Environment.SYSTEM,
+                "test-loop",
+                ProtocolOptions.defaults(),
+                group -> null,
+                task -> lends.get() && lent.add(task));
         List<Thread> steppedBy = new ArrayList<>();
         Runnable step = () -> steppedBy.add(Thread.currentThread());
         loop.start();
@@ -210,7 +225,9 @@ class QueuesTest {
     @Test
     void shouldOpenWhatWaitsBeforeItEnds() throws Exception {
         Applier worker = new Applier(
-                "test-worker", new NodeLoop("test-loop", ProtocolOptions.defaults(), group -> null, task -> false));
+                "test-worker",
+                new NodeLoop(
+                        Environment.SYSTEM, "test-loop", ProtocolOptions.defaults(), group -> null, task -> false));
         CountDownLatch ran = new CountDownLatch(100);
         for (int i = 0; i < 100; i++) {
             worker.run(ran::countDown);

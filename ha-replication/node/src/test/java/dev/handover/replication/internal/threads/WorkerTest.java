@@ -3,6 +3,7 @@ package dev.handover.replication.internal.threads;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import dev.handover.internal.Environment;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +18,7 @@ class WorkerTest {
     private static final Duration LIMIT = Duration.ofSeconds(10);
     private static final String NAME = "worker-test";
 
-    private final Worker worker = new Worker(NAME) {
+    private final Worker worker = new Worker(Environment.SYSTEM, NAME) {
         @Override
         public long afterBatch(boolean any) {
             return Long.MAX_VALUE;
