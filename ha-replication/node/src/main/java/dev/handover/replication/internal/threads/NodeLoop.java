@@ -239,6 +239,8 @@ public final class NodeLoop extends Worker {
         acting.clear();
         if (!touched.isEmpty()) {
             return 0;
+        } else if (silent) {
+            return Long.MAX_VALUE; // no tick or heartbeat is due any longer
         }
         return ticked.isEmpty()
                 ? beats.isIdle() ? Long.MAX_VALUE : Math.max(0, lookedNanos + lookNanos - nowNanos)

@@ -11,6 +11,7 @@ import dev.handover.replication.internal.calls.Applier;
 import dev.handover.replication.internal.state.GroupApplier;
 import dev.handover.replication.internal.values.LongMap;
 import dev.handover.replication.protocol.ProtocolOptions;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -220,6 +221,21 @@ class QueuesTest {
         }
         loop.end();
         assertThat(loop.join(10_000)).isTrue();
+    }
+
+    @Test
+    void shouldNotWakeForTicksWhenItIsSilent() {
+        NodeLoop loop =
+                new NodeLoop(Environment.SYSTEM, "test-loop", ProtocolOptions.defaults(), group -> null, task -> false);
+        loop.touched((NodeLoop.Member) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {NodeLoop.Member.class},
+                (active, method, arguments) -> method.getReturnType() == boolean.class ? false : null));
+        assertThat(loop.afterBatch(true)).isLessThanOrEqualTo(NodeLoop.TURN_NANOS);
+
+        loop.silence();
+
+        assertThat(loop.afterBatch(false)).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
