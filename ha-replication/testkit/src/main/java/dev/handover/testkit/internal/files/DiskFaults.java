@@ -1,0 +1,12 @@
+package dev.handover.testkit.internal.files;
+
+import org.jspecify.annotations.Nullable;
+
+/** How a disk misbehaves at present. {@link SimulatedDisk} sets and describes the fields. */
+final class DiskFaults {
+    long syncNanos;
+    boolean failsSyncs;
+
+    @Nullable
+    Runnable beforeChange;
+}
