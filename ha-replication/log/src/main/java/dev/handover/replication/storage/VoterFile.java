@@ -150,7 +150,7 @@ public final class VoterFile implements Closeable {
     }
 
     static VoterFile open(Disk disk, Path directory, NodeId node, long smallestHalf) throws IOException {
-        Files.createDirectories(directory);
+        LogDirectory.create(disk, directory);
         ProcessLock lock = lock(directory);
         VoterFile opened = null;
         try {
