@@ -59,7 +59,12 @@ final class SnapshotFiles implements SnapshotStore {
             Files.createDirectory(directory);
             disk.forceDirectory(log);
         }
-        return new SnapshotFiles(disk, directory, logId, options).list(opening);
+        SnapshotFiles files = new SnapshotFiles(disk, directory, logId, options).list(opening);
+        if (!files.list().isEmpty()) {
+            // The last process may have been killed before the name was durable, and the log will rely on the snapshot.
+            disk.forceDirectory(directory);
+        }
+        return files;
     }
 
     /** Lists the files like {@link #open}, for a log that must not be changed. */

@@ -2,6 +2,7 @@ package dev.handover.testkit.internal.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.handover.GroupId;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** The real storage keeps what it has synced, whenever its process is killed and the power fails. */
@@ -46,12 +48,7 @@ class StorageOnSimulatedDiskTest {
         SimulatedDisk disk = new SimulatedDisk();
         for (int start = 0; start < STARTS; start++) {
             FileSystem view = disk.mount(InlineEnvironment.create(random));
-            AtomicInteger changes = new AtomicInteger(random.nextInt(random.nextBoolean() ? 40 : 600));
-            disk.beforeChange(() -> {
-                if (changes.getAndDecrement() == 0) {
-                    assertThatCode(view::close).doesNotThrowAnyException();
-                }
-            });
+            killAfter(random.nextInt(random.nextBoolean() ? 40 : 600), disk, view);
             Throwable end = catchThrowable(() -> workload.run(view.getPath("/var/data"), random));
             assertThat(end).as("seed %d, start %d", seed, start).isInstanceOf(IOException.class);
             assertThat(view.isOpen())
@@ -61,6 +58,15 @@ class StorageOnSimulatedDiskTest {
                 disk.losePower(random);
             }
         }
+    }
+
+    private static void killAfter(int changes, SimulatedDisk disk, FileSystem view) {
+        AtomicInteger left = new AtomicInteger(changes);
+        disk.beforeChange(() -> {
+            if (left.getAndDecrement() == 0) {
+                assertThatCode(view::close).doesNotThrowAnyException();
+            }
+        });
     }
 
     private static LogEntry entry(long index) {
@@ -146,6 +152,39 @@ class StorageOnSimulatedDiskTest {
             total += workload.synced;
         }
         assertThat(total).isGreaterThan(100L * SEEDS);
+    }
+
+    /** A process that is killed between the renaming of a snapshot and the sync of its directory leaves one. */
+    @Test
+    void shouldNotCompactALogForASnapshotWhoseNameCanBeLost() throws IOException {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            Random random = new Random(seed);
+            SimulatedDisk disk = new SimulatedDisk();
+            FileSystem killed = disk.mount(InlineEnvironment.create(random));
+            SegmentedLog first = open(killed);
+            first.saveState(LINEAGE, 1);
+            first.append(LongStream.rangeClosed(1, 40)
+                    .mapToObj(StorageOnSimulatedDiskTest::entry)
+                    .toList());
+            first.force();
+            killAfter(seed % 7, disk, killed);
+            assertThatIOException().isThrownBy(() -> LogWorkload.snapshot(first, 40));
+            try (SegmentedLog second = open(disk.mount(InlineEnvironment.create(random)))) {
+                if (!second.snapshots().list().isEmpty()) {
+                    second.compact(41);
+                }
+            }
+
+            disk.losePower(random);
+
+            try (SegmentedLog third = open(disk.mount(InlineEnvironment.create(random)))) {
+                assertThat(third.damage()).as("seed %d", seed).isEmpty();
+            }
+        }
+    }
+
+    private static SegmentedLog open(FileSystem view) throws IOException {
+        return SegmentedLog.open(view.getPath("/data", GROUP.value()), GROUP, NODE, SMALL);
     }
 
     @Test
