@@ -40,19 +40,10 @@ final class ContinuityMeters {
                     node,
                     registry,
                     tagged,
-                    it -> proof(it, failure, proof -> {
-                        Instant last = proof.last();
-                        return last == null || proof.recovery() == null
-                                ? Double.NaN
-                                : Math.max(
-                                        0,
-                                        Duration.between(
-                                                                last,
-                                                                NodeEnvironments.of(it)
-                                                                        .now())
-                                                        .toMillis()
-                                                / MILLIS_PER_SECOND);
-                    })));
+                    it -> proof(
+                            it,
+                            failure,
+                            proof -> ageSeconds(proof, NodeEnvironments.of(it).now()))));
             meters.add(gauge(
                     HandoverMeter.PROOF_GOOD,
                     node,
@@ -98,6 +89,13 @@ final class ContinuityMeters {
                         .filter(risk -> risk.severity() == severity)
                         .count())
                 .orElse(Double.NaN);
+    }
+
+    private static double ageSeconds(Proof proof, Instant now) {
+        Instant last = proof.last();
+        return last == null || proof.recovery() == null
+                ? Double.NaN
+                : Math.max(0, Duration.between(last, now).toMillis() / MILLIS_PER_SECOND);
     }
 
     private static double blockedActions(HaNode node) {
