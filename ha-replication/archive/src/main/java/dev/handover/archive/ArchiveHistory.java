@@ -294,7 +294,7 @@ final class ArchiveHistory {
             return 0;
         }
         ArchiveName first = logs.get(0).name();
-        try (ObjectReader object = new ObjectReader(first, store.get(first.toString()), ArchiveKeys.none())) {
+        try (ObjectReader object = new ObjectReader(first, store.get(first.toString()), KeyRing.NONE)) {
             return object.header().beginMillis();
         } catch (DamagedObjectException | NoSuchFileException | AccessDeniedException e) {
             return 0; // the damage is reported when the entries are read

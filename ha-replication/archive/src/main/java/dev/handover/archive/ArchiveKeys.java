@@ -1,13 +1,10 @@
 package dev.handover.archive;
 
-import java.security.GeneralSecurityException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -19,13 +16,17 @@ import javax.crypto.spec.SecretKeySpec;
  * <p>Every object is encrypted with its own key, which is derived from one of these keys and the object's header.
  */
 public final class ArchiveKeys {
-    private static final ArchiveKeys NONE = new ArchiveKeys(Map.of());
+    private static final ArchiveKeys NONE = new ArchiveKeys(KeyRing.NONE);
     private static final int BYTES = 32;
 
-    private final Map<String, SecretKey> keys;
+    static {
+        KeyRing.install(ArchiveKeys::ring);
+    }
 
-    private ArchiveKeys(Map<String, SecretKey> keys) {
-        this.keys = keys;
+    private final KeyRing ring;
+
+    private ArchiveKeys(KeyRing ring) {
+        this.ring = ring;
     }
 
     /** Returns no key: new objects are not encrypted, and encrypted ones cannot be read. */
@@ -62,7 +63,7 @@ public final class ArchiveKeys {
                         "two keys of the archive are called '" + name + "'; give each a name of its own");
             }
         }
-        return all.isEmpty() ? NONE : new ArchiveKeys(all);
+        return all.isEmpty() ? NONE : new ArchiveKeys(new KeyRing(all));
     }
 
     private static SecretKey decoded(String name, String text) {
@@ -82,52 +83,16 @@ public final class ArchiveKeys {
 
     /** Returns whether new objects are encrypted. */
     public boolean encrypts() {
-        return !keys.isEmpty();
+        return !ring.newest().isEmpty();
     }
 
-    /** Returns the name of the key that encrypts new objects; empty if there is none. */
-    String newest() {
-        return keys.isEmpty() ? "" : keys.keySet().iterator().next();
-    }
-
-    /** Returns the names of the other keys. */
-    List<String> older() {
-        return keys.keySet().stream().skip(1).toList();
-    }
-
-    boolean has(String name) {
-        return keys.containsKey(name);
-    }
-
-    /** Returns an error message for an object whose key is not {@linkplain #has among these}. */
-    String missing(String object, String name) {
-        return object + " is encrypted with the key '" + name + "', which was not given"
-                + (keys.isEmpty() ? "" : "; there are " + keys.keySet())
-                + ". In a program, give it with keys(ArchiveKeys.of(\"" + name + ":BASE64\")); on the command line of"
-                + " ha-admin, with --archive-keys FILE, which has one line NAME:KEY for each key";
-    }
-
-    /**
-     * Returns the key of the object that begins with this header. It is derived from the key with this name, which must
-     * {@linkplain #has exist}.
-     */
-    SecretKey derive(String name, byte[] header) {
-        SecretKey key = keys.get(name);
-        if (key == null) {
-            throw new IllegalArgumentException("there is no key '" + name + "'");
-        }
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(key);
-            return new SecretKeySpec(mac.doFinal(header), "AES");
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java runtime has HmacSHA256", e);
-        }
+    KeyRing ring() {
+        return ring;
     }
 
     /** Returns the names of the keys, never the keys themselves. */
     @Override
     public String toString() {
-        return "ArchiveKeys" + new ArrayList<>(keys.keySet());
+        return "ArchiveKeys" + ring;
     }
 }

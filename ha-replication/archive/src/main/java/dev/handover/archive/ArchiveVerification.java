@@ -191,13 +191,13 @@ public final class ArchiveVerification {
     }
 
     private ObjectReader open(Stored object) throws IOException {
-        return new ObjectReader(object.name(), store.get(object.name().toString()), keys);
+        return new ObjectReader(object.name(), store.get(object.name().toString()), keys.ring());
     }
 
     private void read(Stored object) throws IOException {
         try (ObjectReader in = open(object)) {
             String key = in.header().keyId();
-            if (!key.isEmpty() && !keys.has(key)) {
+            if (!key.isEmpty() && !keys.ring().has(key)) {
                 in.verifyRest();
                 undecrypted++;
                 tried.missing(key);

@@ -72,7 +72,7 @@ final class ArchiveVerificationOfNames {
             }
             try (ObjectReader in = open(manifest)) {
                 String key = in.header().keyId();
-                if (!key.isEmpty() && !keys.has(key)) {
+                if (!key.isEmpty() && !keys.ring().has(key)) {
                     sealed = true;
                     return;
                 } else if (isOfAnotherKey(manifest)) {
@@ -91,7 +91,7 @@ final class ArchiveVerificationOfNames {
     }
 
     private ObjectReader open(Stored manifest) throws IOException {
-        return new ObjectReader(manifest.name(), store.get(manifest.name().toString()), keys);
+        return new ObjectReader(manifest.name(), store.get(manifest.name().toString()), keys.ring());
     }
 
     private boolean isOfAnotherKey(Stored manifest) throws IOException {

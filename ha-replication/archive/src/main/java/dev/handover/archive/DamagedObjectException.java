@@ -9,6 +9,10 @@ import java.io.IOException;
 public final class DamagedObjectException extends IOException {
     private static final long serialVersionUID = 1;
 
+    static {
+        DamagedObjects.install(DamagedObjectException::new);
+    }
+
     private final String name;
     private final String what;
 

@@ -63,7 +63,7 @@ final class Duplicates {
         List<Candidate> candidates = new ArrayList<>();
         for (Stored object : objects) {
             ArchiveName name = object.name();
-            try (ObjectReader in = new ObjectReader(name, store.get(name.toString()), ArchiveKeys.none())) {
+            try (ObjectReader in = new ObjectReader(name, store.get(name.toString()), KeyRing.NONE)) {
                 candidates.add(new Candidate(object, in.header().generation()));
             } catch (DamagedObjectException | NoSuchFileException | AccessDeniedException e) {
                 LOG.debug("{} is not compared with its duplicates; the inspection reports it", name, e);

@@ -123,7 +123,7 @@ final class EntryReader implements Closeable {
     }
 
     private DamagedObjectException damaged(String what) {
-        return new DamagedObjectException(header.encode().name().toString(), what);
+        return DamagedObjects.exception(header.encode().name().toString(), what);
     }
 
     @Override

@@ -82,7 +82,10 @@ final class GroupArchiver {
         Blockade blockade = new Blockade(this::tell);
         trouble = new StoreTrouble(blockade);
         KeyTrial trial = new KeyTrial(
-                store, settings.keys(), source.group(), source.self().node());
+                store,
+                KeyRing.of(settings.keys()),
+                source.group(),
+                source.self().node());
         upkeep = new Upkeep(environment, source, settings, store, trial, blockade, this::tell, upkeepClock);
         group = new ArchivedGroup(source, settings, store, resources, trial, upkeep, this::tell);
         history = new HistoryProgress(group, null, environment.nanoTime());
@@ -95,7 +98,7 @@ final class GroupArchiver {
 
     /** The replica is archived no more. */
     void end() {
-        source.newest().end();
+        EntryBuffer.of(source).end();
     }
 
     /** Whether there may be something to do; cheap. */
@@ -207,12 +210,12 @@ final class GroupArchiver {
         if (current != null) {
             current.forgetUploader();
         }
-        source.newest().stop();
+        EntryBuffer.of(source).stop();
     }
 
     private void stopUploading() {
         uploading = null;
-        source.newest().stop();
+        EntryBuffer.of(source).stop();
         upkeep.pause();
     }
 

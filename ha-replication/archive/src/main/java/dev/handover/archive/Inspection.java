@@ -52,7 +52,7 @@ final class Inspection {
 
     private final Environment environment;
     private final ArchiveStore store;
-    private final ArchiveKeys keys;
+    private final KeyRing keys;
     private final KeyTrial trial;
     /** Objects that this node has stored and that are not in a manifest yet, by name. */
     private final Map<String, Stored> young = new HashMap<>();
@@ -71,7 +71,7 @@ final class Inspection {
     /** The newest manifest that this node has written; null if it has written none. */
     private @Nullable Stored manifest;
 
-    Inspection(Environment environment, ArchiveStore store, ArchiveKeys keys, KeyTrial trial) {
+    Inspection(Environment environment, ArchiveStore store, KeyRing keys, KeyTrial trial) {
         this.environment = environment;
         this.store = store;
         this.keys = keys;

@@ -31,7 +31,7 @@ final class Inventory {
     }
 
     /** Returns the newest manifest that can be read; null if there is none. */
-    static @Nullable ArchiveManifest newest(ArchiveStore store, ArchiveKeys keys, ArchiveHistory history)
+    static @Nullable ArchiveManifest newest(ArchiveStore store, KeyRing keys, ArchiveHistory history)
             throws IOException {
         for (int i = history.manifests().size() - 1; i >= 0; i--) {
             ArchiveName name = history.manifests().get(i).name();

@@ -37,7 +37,7 @@ final class KeyRenewal {
     private static final long SOON_MILLIS = 60_000;
 
     private final ArchiveStore store;
-    private final ArchiveKeys keys;
+    private final KeyRing keys;
     private final long retentionMillis;
     private final GroupId group;
     private final NodeId self;
@@ -50,7 +50,7 @@ final class KeyRenewal {
     /** Whether the last call of {@link #renew} has looked at all objects. */
     private boolean isComplete;
 
-    KeyRenewal(ArchiveStore store, ArchiveKeys keys, Duration retention, GroupId group, NodeId self) {
+    KeyRenewal(ArchiveStore store, KeyRing keys, Duration retention, GroupId group, NodeId self) {
         this.store = store;
         this.keys = keys;
         this.retentionMillis = retention.toMillis();

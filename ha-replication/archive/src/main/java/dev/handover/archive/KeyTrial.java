@@ -28,7 +28,7 @@ final class KeyTrial {
     private static final int MOST = 32;
 
     private final ArchiveStore store;
-    private final ArchiveKeys keys;
+    private final KeyRing keys;
     private final GroupId group;
     private final NodeId self;
     /** Whether a key has decrypted an object of another node, by name of the key. */
@@ -37,7 +37,7 @@ final class KeyTrial {
     private final Map<String, Boolean> own = new HashMap<>();
     private final Set<String> missing = new HashSet<>();
 
-    KeyTrial(ArchiveStore store, ArchiveKeys keys, GroupId group, NodeId self) {
+    KeyTrial(ArchiveStore store, KeyRing keys, GroupId group, NodeId self) {
         this.store = store;
         this.keys = keys;
         this.group = group;
@@ -58,20 +58,19 @@ final class KeyTrial {
      * Returns the names of keys that differ from the archive's keys of the same name. Empty if any key decrypts an
      * object: the objects that cannot be decrypted are then damaged, and a restore may not need them.
      */
-    static List<String> wrong(ArchiveStore store, ArchiveKeys keys, GroupId group, List<ArchiveHistory> histories)
+    static List<String> wrong(ArchiveStore store, KeyRing keys, GroupId group, List<ArchiveHistory> histories)
             throws IOException {
         if (keys.newest().isEmpty()) {
             return List.of();
         }
         KeyTrial trial = new KeyTrial(store, keys, group, NodeId.of("restore"));
-        return new Retries(store).call(() -> {
-            try {
-                trial.run(histories);
-            } catch (BlockedException e) {
-                LOG.debug("{}", e.toString()); // the message is meant for a node that archives
-            }
-            return trial.wrong();
-        });
+
+        try {
+            trial.run(histories);
+        } catch (BlockedException e) {
+            LOG.debug("{}", e.toString()); // the message is meant for a node that archives
+        }
+        return trial.wrong();
     }
 
     private synchronized List<String> wrong() {

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Uploads committed entries in order, one object after the other. The newest entries come from {@link NewestEntries},
+ * Uploads committed entries in order, one object after the other. The newest entries come from {@link EntryBuffer},
  * others are read from the log. Entries whose upload failed are read again later, so that nothing stays in memory while
  * the store is unavailable. One thread at a time.
  */
@@ -24,7 +24,7 @@ final class LogUploader {
 
     private final Environment environment;
     private final ArchiveSource source;
-    private final NewestEntries newest;
+    private final EntryBuffer newest;
     private final ArchiveResources resources;
     private final ObjectWriter objects;
     private final long intervalNanos;
@@ -48,7 +48,7 @@ final class LogUploader {
         this.objects = objects;
         this.intervalNanos = intervalNanos;
         this.archivedTo = archivedTo;
-        newest = source.newest();
+        newest = EntryBuffer.of(source);
         newest.stop(); // its entries may belong to another history
     }
 

@@ -21,7 +21,7 @@ final class Merging {
     private static final int FEWEST = 16;
 
     private final ArchiveStore store;
-    private final ArchiveKeys keys;
+    private final KeyRing keys;
     private final ObjectWriter objects;
     private final Set<String> unreadable;
     private final List<Stored> damaged = new ArrayList<>();
@@ -32,7 +32,7 @@ final class Merging {
      * @param unreadable names of objects that are left as they are; objects that cannot be read at present are added to
      *     it
      */
-    Merging(ArchiveStore store, ArchiveKeys keys, ObjectWriter objects, Set<String> unreadable) {
+    Merging(ArchiveStore store, KeyRing keys, ObjectWriter objects, Set<String> unreadable) {
         this.unreadable = unreadable;
         this.store = store;
         this.keys = keys;

@@ -31,7 +31,7 @@ final class ObjectEncoder extends InputStream {
     private boolean ended;
 
     /** Creates an encoder, which closes the content when it is closed. */
-    ObjectEncoder(ArchiveHeader.Encoded header, ObjectContent content, ArchiveKeys keys, CompressionBudget budget) {
+    ObjectEncoder(ArchiveHeader.Encoded header, ObjectContent content, KeyRing keys, CompressionBudget budget) {
         this.budget = budget;
         this.content = content;
         String keyId = header.header().keyId();

@@ -16,7 +16,7 @@ final class ObjectReader extends InputStream {
     private final String name;
     private final InputStream in;
     private final ArchiveHeader.Encoded header;
-    private final ArchiveKeys keys;
+    private final KeyRing keys;
     private final Inflater inflater = new Inflater();
     private Sealing sealing;
     private ByteBuffer ready = ByteBuffer.allocate(0);
@@ -32,7 +32,7 @@ final class ObjectReader extends InputStream {
      * @param in an object's bytes; closed with this stream, also if this constructor fails
      * @throws DamagedObjectException if the header does not verify or does not belong to that name
      */
-    ObjectReader(ArchiveName name, InputStream in, ArchiveKeys keys) throws IOException {
+    ObjectReader(ArchiveName name, InputStream in, KeyRing keys) throws IOException {
         this.name = name.toString();
         this.in = in;
         this.keys = keys;
@@ -58,10 +58,10 @@ final class ObjectReader extends InputStream {
         } catch (ConnectionLostException e) {
             throw e;
         } catch (IOException e) {
-            throw new DamagedObjectException(name, e.getMessage() == null ? e.toString() : e.getMessage());
+            throw DamagedObjects.exception(name, e.getMessage() == null ? e.toString() : e.getMessage());
         }
         if (!read.name().equals(expected)) {
-            throw new DamagedObjectException(name, "it is another object, whose name is " + read.name());
+            throw DamagedObjects.exception(name, "it is another object, whose name is " + read.name());
         }
         return read;
     }
@@ -145,8 +145,7 @@ final class ObjectReader extends InputStream {
         number++;
         if ((word & Sealing.LAST) != 0) {
             if (new Connection().read() >= 0) {
-                throw new DamagedObjectException(
-                        name, "something follows its last block, from byte " + position + " on");
+                throw DamagedObjects.exception(name, "something follows its last block, from byte " + position + " on");
             }
             ended = true;
         }
@@ -197,7 +196,7 @@ final class ObjectReader extends InputStream {
         byte[] bytes = new Connection().readNBytes(length);
         position += bytes.length;
         if (bytes.length < length) {
-            throw new DamagedObjectException(
+            throw DamagedObjects.exception(
                     name,
                     "it ends after " + position
                             + " bytes, before its last block: it was cut off, or not all of it came");
@@ -206,7 +205,7 @@ final class ObjectReader extends InputStream {
     }
 
     private DamagedObjectException damaged(long begin, String what) {
-        return new DamagedObjectException(name, "block " + number + " at byte " + begin + ": " + what);
+        return DamagedObjects.exception(name, "block " + number + " at byte " + begin + ": " + what);
     }
 
     @Override

@@ -20,22 +20,21 @@ final class ObjectWriter {
 
     private final Environment environment;
     private final ArchiveStore store;
-    private final ArchiveKeys keys;
+    private final KeyRing keys;
     private final GroupId group;
     private final UUID lineage;
     private final NodeId node;
     private final CompressionBudget budget;
 
     /** Creates a writer that compresses everything. */
-    ObjectWriter(
-            Environment environment, ArchiveStore store, ArchiveKeys keys, GroupId group, UUID lineage, NodeId node) {
+    ObjectWriter(Environment environment, ArchiveStore store, KeyRing keys, GroupId group, UUID lineage, NodeId node) {
         this(environment, store, keys, group, lineage, node, CompressionBudget.UNLIMITED);
     }
 
     ObjectWriter(
             Environment environment,
             ArchiveStore store,
-            ArchiveKeys keys,
+            KeyRing keys,
             GroupId group,
             UUID lineage,
             NodeId node,

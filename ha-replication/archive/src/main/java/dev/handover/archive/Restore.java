@@ -157,7 +157,7 @@ public final class Restore {
                 keys,
                 group,
                 next.configuration().map(Configuration::lineage).orElse(null));
-        List<String> wrong = KeyTrial.wrong(store, keys, group, histories);
+        List<String> wrong = objects.retries().call(() -> KeyTrial.wrong(store, keys.ring(), group, histories));
         if (!wrong.isEmpty()) {
             throw new RestoreRefusedException("the key '" + String.join("', '", wrong)
                     + "' is another one than the archive of group " + group + " was encrypted with under this name");

@@ -96,7 +96,7 @@ final class RestoreChoice {
     private long firstArchivedMillis(Stored manifest) throws IOException {
         try (ObjectReader in = open(manifest)) {
             String key = in.header().keyId();
-            long age = key.isEmpty() || keys.has(key)
+            long age = key.isEmpty() || keys.ring().has(key)
                     ? ArchiveManifest.read(in).age().millis()
                     : 0;
             return in.header().createdAtMillis() - age;
@@ -123,6 +123,6 @@ final class RestoreChoice {
     }
 
     private ObjectReader open(Stored object) throws IOException {
-        return new ObjectReader(object.name(), store.get(object.name().toString()), keys);
+        return new ObjectReader(object.name(), store.get(object.name().toString()), keys.ring());
     }
 }

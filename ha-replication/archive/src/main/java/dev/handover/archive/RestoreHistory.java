@@ -208,7 +208,7 @@ public record RestoreHistory(
             try {
                 keys.add(new Retries(store).call(() -> {
                     try (ObjectReader in = new ObjectReader(
-                            object.name(), store.get(object.name().toString()), ArchiveKeys.none())) {
+                            object.name(), store.get(object.name().toString()), KeyRing.NONE)) {
                         return in.header().keyId();
                     }
                 }));

@@ -32,11 +32,11 @@ final class RestoreObjects {
      */
     ObjectReader open(Stored object) throws IOException {
         String name = object.name().toString();
-        ObjectReader reader = new ObjectReader(object.name(), new Counted(store.get(name), progress), keys);
+        ObjectReader reader = new ObjectReader(object.name(), new Counted(store.get(name), progress), keys.ring());
         String key = reader.header().keyId();
-        if (!key.isEmpty() && !keys.has(key)) {
+        if (!key.isEmpty() && !keys.ring().has(key)) {
             reader.close();
-            throw new RestoreFailedException(keys.missing(name, key));
+            throw new RestoreFailedException(keys.ring().missing(name, key));
         }
         return reader;
     }

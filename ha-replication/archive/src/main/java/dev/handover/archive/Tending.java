@@ -39,6 +39,7 @@ final class Tending {
     private final Upkeep upkeep;
     private final ArchiveSource source;
     private final ArchiveSettings settings;
+    private final KeyRing keys;
     private final ArchiveStore store;
     private final Upkeep.Teller teller;
     private final LongSupplier clock;
@@ -68,16 +69,13 @@ final class Tending {
         this.upkeep = upkeep;
         this.source = source;
         this.settings = settings;
+        keys = KeyRing.of(settings.keys());
         this.store = store;
         this.teller = teller;
         this.clock = clock;
-        inspection = new Inspection(environment, store, settings.keys(), trial);
+        inspection = new Inspection(environment, store, keys, trial);
         renewals = new KeyRenewal(
-                store,
-                settings.keys(),
-                settings.retention(),
-                source.group(),
-                source.self().node());
+                store, keys, settings.retention(), source.group(), source.self().node());
         healNanos = clock.getAsLong();
         abandonedNanos = healNanos;
     }
@@ -115,7 +113,7 @@ final class Tending {
         ArchiveHistory history = ArchiveHistory.list(store, source.group(), current);
         List<Stored> listed = history.all();
         Inventory inventory = new Inventory(environment, store, settings, history);
-        ArchiveManifest previous = Inventory.newest(store, settings.keys(), history);
+        ArchiveManifest previous = Inventory.newest(store, keys, history);
         long nowNanos = clock.getAsLong();
         ArchiveAge age = age(previous, history, nowNanos);
         Damage found = Damage.of(inspection.findings(history, previous, young), previous);
@@ -126,12 +124,7 @@ final class Tending {
         upkeep.listed(history, end);
 
         ObjectWriter objects = new ObjectWriter(
-                environment,
-                store,
-                settings.keys(),
-                source.group(),
-                current,
-                source.self().node());
+                environment, store, keys, source.group(), current, source.self().node());
         Healing healing = new Healing(environment, source, objects, history, configuration);
         report(found.fresh(), end);
         boolean heals = found.fresh().isEmpty() || nowNanos - healNanos >= 0;
@@ -140,7 +133,7 @@ final class Tending {
         }
         Duplicates.resolve(store, history);
         long renewal = renewals.renew(history, objects, environment.currentTimeMillis());
-        Merging merging = new Merging(store, settings.keys(), objects, unmergeable);
+        Merging merging = new Merging(store, keys, objects, unmergeable);
         merging.merge(history);
         Duplicates.resolve(store, history); // merging may have stored an object again
 

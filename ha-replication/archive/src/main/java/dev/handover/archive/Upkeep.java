@@ -356,7 +356,7 @@ final class Upkeep {
         List<Stored> all = manifests.manifests();
         ArchiveName last = all.isEmpty() ? null : all.get(all.size() - 1).name();
         if (last != null && !last.equals(seen)) {
-            ArchiveManifest manifest = Inventory.newest(store, settings.keys(), manifests);
+            ArchiveManifest manifest = Inventory.newest(store, KeyRing.of(settings.keys()), manifests);
             damage = manifest == null ? Damage.NONE : Damage.shown(manifest);
             unreadable = "";
             seen = last;

@@ -142,7 +142,7 @@ final class Uploading {
                 new ObjectWriter(
                         group.environment(),
                         group.store(),
-                        group.settings().keys(),
+                        KeyRing.of(group.settings().keys()),
                         source.group(),
                         configuration.lineage(),
                         source.self().node(),

@@ -47,7 +47,7 @@ final class VerificationKeys {
      */
     List<Problem> problems() {
         List<Problem> problems = new ArrayList<>();
-        if (!keys.newest().isEmpty()) {
+        if (!keys.ring().newest().isEmpty()) {
             missing.forEach((key, objects) -> problems.add(new Problem(
                     Finding.KEY,
                     key,

@@ -77,6 +77,6 @@ class ArchiveFixtureTest {
     }
 
     private static ObjectReader open(ArchiveStore store, Stored object) throws IOException {
-        return new ObjectReader(object.name(), store.get(object.name().toString()), KEYS);
+        return new ObjectReader(object.name(), store.get(object.name().toString()), KeyRing.of(KEYS));
     }
 }

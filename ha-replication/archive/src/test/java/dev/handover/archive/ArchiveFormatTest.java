@@ -39,7 +39,7 @@ class ArchiveFormatTest {
     }
 
     private ObjectWriter writer(ArchiveKeys keys) {
-        return new ObjectWriter(Environment.SYSTEM, store, keys, GROUP, LINEAGE, NodeId.of("a"));
+        return new ObjectWriter(Environment.SYSTEM, store, KeyRing.of(keys), GROUP, LINEAGE, NodeId.of("a"));
     }
 
     private List<LogEntry> entries(long first, int count) {
@@ -82,7 +82,8 @@ class ArchiveFormatTest {
 
     private List<LogEntry> read(ArchiveName name, byte[] object, ArchiveKeys keys) throws IOException {
         List<LogEntry> entries = new ArrayList<>();
-        try (EntryReader reader = new EntryReader(new ObjectReader(name, new ByteArrayInputStream(object), keys))) {
+        try (EntryReader reader =
+                new EntryReader(new ObjectReader(name, new ByteArrayInputStream(object), KeyRing.of(keys)))) {
             for (LogEntry entry = reader.next(); entry != null; entry = reader.next()) {
                 entries.add(entry);
             }
@@ -146,7 +147,7 @@ class ArchiveFormatTest {
         assertThatThrownBy(
                         () -> { // without a key
                             try (ObjectReader reader =
-                                    new ObjectReader(name, new ByteArrayInputStream(object), ArchiveKeys.none())) {
+                                    new ObjectReader(name, new ByteArrayInputStream(object), KeyRing.NONE)) {
                                 reader.verifyRest();
                             }
                         })
@@ -214,7 +215,7 @@ class ArchiveFormatTest {
         random.nextBytes(content);
         Stored stored = writer(ArchiveKeys.none()).snapshot(info, null, new ByteArrayInputStream(content));
         try (ObjectReader reader =
-                new ObjectReader(stored.name(), store.get(stored.name().toString()), ArchiveKeys.none())) {
+                new ObjectReader(stored.name(), store.get(stored.name().toString()), KeyRing.NONE)) {
             assertThat(reader.header().snapshot()).isEqualTo(info);
             assertThat(reader.readAllBytes()).isEqualTo(content);
         }

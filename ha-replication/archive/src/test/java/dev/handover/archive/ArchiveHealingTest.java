@@ -286,7 +286,7 @@ class ArchiveHealingTest {
         ObjectWriter objects = new ObjectWriter(
                 Environment.SYSTEM,
                 store,
-                keys("k", 1),
+                KeyRing.of(keys("k", 1)),
                 GROUP,
                 LINEAGE,
                 wrong.self().node());

@@ -70,7 +70,7 @@ class DuplicatesTest {
         ObjectContent content = header.header().kind() == Kind.LOG
                 ? entries.content()
                 : ObjectContent.of(InputStream.nullInputStream());
-        try (ObjectEncoder object = new ObjectEncoder(header, content, keys(0), CompressionBudget.NONE)) {
+        try (ObjectEncoder object = new ObjectEncoder(header, content, KeyRing.of(keys(0)), CompressionBudget.NONE)) {
             store.putIfAbsent(header.name().toString(), object);
         }
         return header.name();
@@ -100,7 +100,7 @@ class DuplicatesTest {
         List<ArchiveName> names = names(kind);
         assertThat(names).hasSize(1);
         try (ObjectReader in =
-                new ObjectReader(names.get(0), store.get(names.get(0).toString()), ArchiveKeys.none())) {
+                new ObjectReader(names.get(0), store.get(names.get(0).toString()), KeyRing.NONE)) {
             return in.header();
         }
     }

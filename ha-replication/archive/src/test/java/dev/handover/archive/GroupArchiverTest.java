@@ -57,7 +57,7 @@ class GroupArchiverTest {
         long next = first;
         for (Stored log : history().cover(first, last).orElseThrow()) {
             try (EntryReader in = new EntryReader(
-                    new ObjectReader(log.name(), store.get(log.name().toString()), settings.keys()))) {
+                    new ObjectReader(log.name(), store.get(log.name().toString()), KeyRing.of(settings.keys())))) {
                 for (LogEntry entry = in.next(); entry != null; entry = in.next()) {
                     if (entry.index() == next) {
                         assertThat(new String(entry.payload(), StandardCharsets.UTF_8))
@@ -88,7 +88,7 @@ class GroupArchiverTest {
     private ArchiveManifest manifest() throws IOException {
         List<Stored> all = history().manifests();
         ArchiveName newest = all.get(all.size() - 1).name();
-        try (ObjectReader in = new ObjectReader(newest, store.get(newest.toString()), settings.keys())) {
+        try (ObjectReader in = new ObjectReader(newest, store.get(newest.toString()), KeyRing.of(settings.keys()))) {
             return ArchiveManifest.read(in);
         }
     }

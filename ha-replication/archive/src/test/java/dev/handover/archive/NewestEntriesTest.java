@@ -19,7 +19,7 @@ class NewestEntriesTest {
     private final AtomicInteger wakes = new AtomicInteger();
     private final ArchiveResources resources =
             new ArchiveResources(Environment.SYSTEM, CompressionBudget.UNLIMITED, memory, wakes::incrementAndGet);
-    private final NewestEntries newest = new NewestEntries();
+    private final EntryBuffer newest = new EntryBuffer();
 
     private static List<LogEntry> entries(long first, int count, int bytes) {
         List<LogEntry> entries = new ArrayList<>();

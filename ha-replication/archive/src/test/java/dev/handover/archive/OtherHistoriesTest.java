@@ -53,7 +53,7 @@ class OtherHistoriesTest {
         for (long i = first; i < first + 5; i++) {
             entries.add(RestoreTestArchive.entry(i));
         }
-        new ObjectWriter(Environment.SYSTEM, store, ArchiveKeys.none(), GROUP, lineage, NodeId.of("a"))
+        new ObjectWriter(Environment.SYSTEM, store, KeyRing.NONE, GROUP, lineage, NodeId.of("a"))
                 .log(first, first + 4, epoch, 1_000, entries);
     }
 

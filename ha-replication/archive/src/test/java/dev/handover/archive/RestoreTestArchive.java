@@ -66,7 +66,7 @@ final class RestoreTestArchive implements ArchiveStore {
     RestoreTestArchive(ArchiveKeys keys, UUID lineage) {
         this.keys = keys;
         this.lineage = lineage;
-        writer = new ObjectWriter(Environment.SYSTEM, this, keys, GROUP, lineage, NodeId.of("b"));
+        writer = new ObjectWriter(Environment.SYSTEM, this, KeyRing.of(keys), GROUP, lineage, NodeId.of("b"));
     }
 
     /** Objects are told apart by the millisecond in which they were made. */

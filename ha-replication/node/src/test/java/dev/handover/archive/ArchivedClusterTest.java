@@ -141,7 +141,7 @@ class ArchivedClusterTest {
         long next = first;
         for (Stored log : history().cover(first, last).orElseThrow()) {
             try (EntryReader in = new EntryReader(
-                    new ObjectReader(log.name(), store.get(log.name().toString()), ArchiveKeys.none()))) {
+                    new ObjectReader(log.name(), store.get(log.name().toString()), KeyRing.NONE))) {
                 for (LogEntry entry = in.next(); entry != null; entry = in.next()) {
                     if (entry.index() == next) {
                         next++;

@@ -112,7 +112,7 @@ class KeyRotationTest {
         run(PASSED, encrypted ? new String[] {NEW, OLD} : new String[] {NEW});
         assertThat(store.objects.keySet()).allSatisfy(name -> {
             ArchiveName parsed = ArchiveName.parse(name).orElseThrow();
-            try (ObjectReader in = new ObjectReader(parsed, store.get(name), ArchiveKeys.none())) {
+            try (ObjectReader in = new ObjectReader(parsed, store.get(name), KeyRing.NONE)) {
                 assertThat(in.header().keyId()).isEqualTo("new");
             }
         });

@@ -42,7 +42,7 @@ class RestoreClockTest {
             time += everyMillis;
             entries.add(new LogEntry(++index, 1, time, LogEntry.Kind.COMMAND, 0, 0, 0, new byte[1]));
         }
-        new ObjectWriter(Environment.SYSTEM, archive, ArchiveKeys.none(), GROUP, LINEAGE, NodeId.of("a"))
+        new ObjectWriter(Environment.SYSTEM, archive, KeyRing.NONE, GROUP, LINEAGE, NodeId.of("a"))
                 .log(first, index, 1, time, entries);
     }
 
