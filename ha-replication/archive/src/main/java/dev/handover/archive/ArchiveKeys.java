@@ -1,5 +1,6 @@
 package dev.handover.archive;
 
+import dev.handover.archive.internal.format.KeyRing;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;

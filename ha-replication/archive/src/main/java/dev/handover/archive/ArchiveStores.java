@@ -1,5 +1,6 @@
 package dev.handover.archive;
 
+import dev.handover.archive.internal.store.WatchedStore;
 import dev.handover.internal.Environment;
 import dev.handover.io.internal.FileSystemRules;
 import java.io.IOException;

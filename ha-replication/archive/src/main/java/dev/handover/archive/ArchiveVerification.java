@@ -1,8 +1,14 @@
 package dev.handover.archive;
 
+import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveManifest;
+import dev.handover.archive.internal.format.ArchiveName;
+import dev.handover.archive.internal.format.EntryReader;
+import dev.handover.archive.internal.format.ObjectReader;
+import dev.handover.archive.internal.store.WatchedStore;
 import dev.handover.GroupId;
-import dev.handover.archive.ArchiveHistory.Stored;
-import dev.handover.archive.ArchiveName.Kind;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
+import dev.handover.archive.internal.format.ArchiveName.Kind;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.protocol.LogEntry;

@@ -1,9 +1,13 @@
 package dev.handover.archive;
 
+import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveManifest;
+import dev.handover.archive.internal.format.ArchiveName;
+import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.GroupId;
-import dev.handover.archive.ArchiveHistory.Stored;
-import dev.handover.archive.ArchiveManifest.Gap;
-import dev.handover.archive.ArchiveName.Kind;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
+import dev.handover.archive.internal.format.ArchiveManifest.Gap;
+import dev.handover.archive.internal.format.ArchiveName.Kind;
 import dev.handover.archive.ArchiveVerification.Finding;
 import dev.handover.archive.ArchiveVerification.Problem;
 import java.io.IOException;

@@ -1,5 +1,8 @@
 package dev.handover.archive;
 
+import dev.handover.archive.internal.store.WatchedStore;
+import dev.handover.archive.internal.upload.ArchiveResources;
+import dev.handover.archive.internal.upload.GroupArchiver;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.event.HaEvent;

@@ -1,5 +1,6 @@
 package dev.handover.archive;
 
+import dev.handover.archive.internal.format.DamagedObjects;
 import java.io.IOException;
 
 /**

@@ -1,5 +1,8 @@
 package dev.handover.archive;
 
+import dev.handover.archive.internal.store.ArchiveDirectory;
+import dev.handover.archive.internal.store.ForeignFiles;
+import dev.handover.archive.internal.store.NewFileWriter;
 import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.io.internal.FileSystemRules;
@@ -34,7 +37,7 @@ import org.slf4j.Logger;
 public final class FileArchiveStore implements ArchiveStore {
     private static final Logger LOG = Loggers.of(FileArchiveStore.class);
     private static final String INCOMING = ".incoming";
-    /** The folders below that of a group, see {@link ArchiveName}. */
+    /** The folders below that of a group, see {@code ArchiveName}. */
     private static final Pattern OWN_FOLDER = Pattern.compile("[^/]+/[0-9a-f-]{36}/((snapshot|log|manifest)/)?");
 
     private static final int PAGE = 10_000;

@@ -1,5 +1,6 @@
 package dev.handover.archive;
 
+import dev.handover.archive.internal.upload.EntryBuffer;
 import dev.handover.replication.protocol.LogEntry;
 import java.util.List;
 

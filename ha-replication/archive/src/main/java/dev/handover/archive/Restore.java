@@ -1,9 +1,12 @@
 package dev.handover.archive;
 
+import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ObjectReader;
+import dev.handover.archive.internal.maintenance.KeyTrial;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.archive.ArchiveHistory.Stored;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.replication.recovery.FirstEpoch;
 import dev.handover.replication.recovery.NewHistory;

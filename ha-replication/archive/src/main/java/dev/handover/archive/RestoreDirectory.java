@@ -1,5 +1,6 @@
 package dev.handover.archive;
 
+import dev.handover.archive.internal.store.ForeignFiles;
 import dev.handover.GroupId;
 import dev.handover.io.ProcessLock;
 import dev.handover.io.internal.FileSystemRules;

@@ -1,8 +1,12 @@
 package dev.handover.archive;
 
+import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveName;
+import dev.handover.archive.internal.format.KeyRing;
+import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
-import dev.handover.archive.ArchiveHistory.Stored;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.internal.Environment;

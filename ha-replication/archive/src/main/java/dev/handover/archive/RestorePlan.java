@@ -1,5 +1,6 @@
 package dev.handover.archive;
 
+import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;

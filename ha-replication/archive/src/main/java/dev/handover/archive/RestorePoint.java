@@ -1,8 +1,9 @@
 package dev.handover.archive;
 
+import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.GroupId;
-import dev.handover.archive.ArchiveHistory.Range;
-import dev.handover.archive.ArchiveHistory.Stored;
+import dev.handover.archive.internal.format.ArchiveHistory.Range;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.replication.protocol.LogEntry;
 import java.io.IOException;
 import java.time.Instant;

@@ -1,5 +1,6 @@
 package dev.handover.archive;
 
+import dev.handover.archive.internal.store.SilentStoreException;
 import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import java.io.IOException;

@@ -1,10 +1,17 @@
 package dev.handover.archive;
 
+import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveManifest;
+import dev.handover.archive.internal.format.EntryReader;
+import dev.handover.archive.internal.format.KeyRing;
+import dev.handover.archive.internal.format.ObjectReader;
+import dev.handover.archive.internal.upload.ArchiveResources;
+import dev.handover.archive.internal.upload.GroupArchiver;
 import static dev.handover.archive.FakeSource.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.archive.ArchiveHistory.Range;
-import dev.handover.archive.ArchiveHistory.Stored;
+import dev.handover.archive.internal.format.ArchiveHistory.Range;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.LogEntry;
 import java.io.IOException;

@@ -1,10 +1,11 @@
 package dev.handover.archive;
 
+import dev.handover.archive.internal.format.ArchiveName;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.archive.ArchiveHistory.Stored;
-import dev.handover.archive.ArchiveManifest.Gap;
-import dev.handover.archive.ArchiveName.Kind;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
+import dev.handover.archive.internal.format.ArchiveManifest.Gap;
+import dev.handover.archive.internal.format.ArchiveName.Kind;
 import dev.handover.archive.ArchiveVerification.Finding;
 import dev.handover.archive.ArchiveVerification.Problem;
 import dev.handover.archive.ArchiveVerification.Report;

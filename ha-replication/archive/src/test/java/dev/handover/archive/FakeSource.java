@@ -20,9 +20,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** A replica of which the test says what it has. */
-final class FakeSource implements ArchiveSource, SnapshotStore {
-    static final GroupId GROUP = GroupId.of("orders");
-    static final UUID LINEAGE = UUID.fromString("6f1c2f3e-0000-4000-8000-000000000001");
+public final class FakeSource implements ArchiveSource, SnapshotStore {
+    public static final GroupId GROUP = GroupId.of("orders");
+    public static final UUID LINEAGE = UUID.fromString("6f1c2f3e-0000-4000-8000-000000000001");
 
     private static final byte[] CONTENT = new byte[1_000];
 
@@ -34,11 +34,11 @@ final class FakeSource implements ArchiveSource, SnapshotStore {
     private volatile ReplicaId leader;
     private long firstIndex = 1;
     /** Entries that the replica does not know to be committed, though they may be. */
-    volatile int uncommitted;
+    public volatile int uncommitted;
 
     private long timeMillis = 1_700_000_000_000L;
 
-    FakeSource(String node) {
+    public FakeSource(String node) {
         self = replica(node);
         leader = self;
         inSync = List.of(self);
@@ -49,7 +49,7 @@ final class FakeSource implements ArchiveSource, SnapshotStore {
     }
 
     /** Of these nodes, the first one leads. */
-    void inSync(String... nodes) {
+    public void inSync(String... nodes) {
         List<ReplicaId> all = new ArrayList<>();
         for (String node : nodes) {
             all.add(replica(node));
@@ -58,11 +58,11 @@ final class FakeSource implements ArchiveSource, SnapshotStore {
         inSync = all;
     }
 
-    static String text(long index) {
+    public static String text(long index) {
         return "command " + index;
     }
 
-    synchronized void commit(int count) {
+    public synchronized void commit(int count) {
         for (int i = 0; i < count; i++) {
             long index = log.size() + 1L;
             byte[] payload = text(index).getBytes(StandardCharsets.UTF_8);
@@ -71,16 +71,16 @@ final class FakeSource implements ArchiveSource, SnapshotStore {
         newest.add(log.subList(log.size() - count, log.size()));
     }
 
-    synchronized long timeMillis() {
+    public synchronized long timeMillis() {
         return timeMillis;
     }
 
-    synchronized void sleepDays(int days) {
+    public synchronized void sleepDays(int days) {
         timeMillis += days * 86_400_000L;
     }
 
     /** Takes one of everything committed. */
-    synchronized void snapshot() {
+    public synchronized void snapshot() {
         CRC32C checksum = new CRC32C();
         checksum.update(CONTENT);
         snapshots.add(
@@ -97,7 +97,7 @@ final class FakeSource implements ArchiveSource, SnapshotStore {
     }
 
     /** The entries before this one are gone. */
-    synchronized void compact(long first) {
+    public synchronized void compact(long first) {
         firstIndex = first;
     }
 

@@ -14,19 +14,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /** A store in memory that can fail, be slow, and list few objects at a time. */
-final class MemoryStore implements ArchiveStore {
-    final NavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
-    volatile boolean away;
+public final class MemoryStore implements ArchiveStore {
+    public final NavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
+    public volatile boolean away;
     /** Nothing can be stored then. */
-    volatile boolean full;
+    public volatile boolean full;
 
-    volatile int page = 1_000;
+    public volatile int page = 1_000;
     volatile boolean closed;
     /** Some operations fail then, stored objects among them. */
-    volatile boolean unreliable;
+    public volatile boolean unreliable;
 
     /** Objects that are listed, and cannot be read. */
-    final Set<String> cold = ConcurrentHashMap.newKeySet();
+    public final Set<String> cold = ConcurrentHashMap.newKeySet();
 
     private final Random random = new Random(5);
 

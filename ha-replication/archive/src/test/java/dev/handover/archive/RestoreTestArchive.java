@@ -1,10 +1,16 @@
 package dev.handover.archive;
 
+import dev.handover.archive.internal.format.ArchiveAge;
+import dev.handover.archive.internal.format.ArchiveManifest;
+import dev.handover.archive.internal.format.ArchiveName;
+import dev.handover.archive.internal.format.EntryWriter;
+import dev.handover.archive.internal.format.KeyRing;
+import dev.handover.archive.internal.format.ObjectWriter;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.archive.ArchiveHistory.Stored;
-import dev.handover.archive.ArchiveManifest.Gap;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
+import dev.handover.archive.internal.format.ArchiveManifest.Gap;
 import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.SnapshotPosition;
@@ -27,12 +33,12 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /** An archive in memory, with the log of a group whose entry i is the command "ci", of second i of the log's time. */
-final class RestoreTestArchive implements ArchiveStore {
+public final class RestoreTestArchive implements ArchiveStore {
     static final GroupId GROUP = GroupId.of("orders");
     /** Log time of index 0. */
     static final long BEGIN_MILLIS = 1_700_000_000_000L;
 
-    final NavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
+    public final NavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
     final UUID lineage;
     final List<Stored> stored = new ArrayList<>();
     /** Called with the name of each object that is to be read; may throw. */
@@ -63,20 +69,20 @@ final class RestoreTestArchive implements ArchiveStore {
         this(keys, new UUID(1, 1));
     }
 
-    RestoreTestArchive(ArchiveKeys keys, UUID lineage) {
+    public RestoreTestArchive(ArchiveKeys keys, UUID lineage) {
         this.keys = keys;
         this.lineage = lineage;
         writer = new ObjectWriter(Environment.SYSTEM, this, KeyRing.of(keys), GROUP, lineage, NodeId.of("b"));
     }
 
     /** Objects are told apart by the millisecond in which they were made. */
-    static void awaitNextMillisecond() {
+    public static void awaitNextMillisecond() {
         long now = System.currentTimeMillis();
         Await.until("the next millisecond", () -> System.currentTimeMillis() > now);
     }
 
     /** Of which a new epoch begins with every tenth entry. */
-    static LogEntry entry(long index) {
+    public static LogEntry entry(long index) {
         return index % 10 == 1
                 ? LogEntry.barrier(index, epoch(index), time(index))
                 : new LogEntry(
@@ -130,7 +136,7 @@ final class RestoreTestArchive implements ArchiveStore {
                         ("own " + lineage).getBytes(StandardCharsets.US_ASCII));
     }
 
-    Stored log(long first, long last) throws IOException {
+    public Stored log(long first, long last) throws IOException {
         EntryWriter entries = new EntryWriter();
         for (long i = first; i <= last; i++) {
             entries.add(entryOf(i));

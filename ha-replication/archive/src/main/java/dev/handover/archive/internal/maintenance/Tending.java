@@ -1,0 +1,291 @@
+package dev.handover.archive.internal.maintenance;
+
+import dev.handover.archive.ArchiveSettings;
+import dev.handover.archive.ArchiveSource;
+import dev.handover.archive.ArchiveStore;
+import dev.handover.archive.internal.format.ArchiveAge;
+import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveManifest;
+import dev.handover.archive.internal.format.ArchiveName;
+import dev.handover.archive.internal.format.Duplicates;
+import dev.handover.archive.internal.format.KeyRing;
+import dev.handover.archive.internal.format.ObjectWriter;
+import dev.handover.archive.internal.format.OtherHistory;
+import dev.handover.Configuration;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
+import dev.handover.archive.internal.format.ArchiveManifest.Lost;
+import dev.handover.archive.internal.format.ArchiveName.Kind;
+import dev.handover.event.HaEvent.ArchiveStep;
+import dev.handover.internal.Environment;
+import dev.handover.logging.Loggers;
+import dev.handover.replication.storage.SnapshotInfo;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Maintains a group's archive, on the node that uploads. It checks that all objects are present and undamaged, replaces
+ * and merges objects, and removes old ones. One thread at a time.
+ */
+final class Tending {
+    private static final Logger LOG = Loggers.of(Tending.class);
+
+    /**
+     * Limits of the growing interval at which lost objects are uploaded again, for a store that repeatedly loses
+     * objects.
+     */
+    private static final long LEAST_HEAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final long MOST_HEAL_NANOS = TimeUnit.HOURS.toNanos(1);
+    private static final long ABANDONED_NANOS = TimeUnit.DAYS.toNanos(1);
+
+    private final Environment environment;
+    private final Upkeep upkeep;
+    private final ArchiveSource source;
+    private final ArchiveSettings settings;
+    private final KeyRing keys;
+    private final ArchiveStore store;
+    private final Upkeep.Teller teller;
+    private final LongSupplier clock;
+    private final Inspection inspection;
+    private final KeyRenewal renewals;
+    private long countedNanos;
+    private long healNanos;
+    private long healWaitNanos;
+    private long abandonedNanos;
+    /** The first entry that was ever archived, as far as this node knows. */
+    private long firstArchived = Long.MAX_VALUE;
+
+    private Set<String> lost = Set.of();
+    /** Names of small objects that could not be read, and therefore are not merged. */
+    private final Set<String> unmergeable = new HashSet<>();
+
+    Tending(
+            Environment environment,
+            Upkeep upkeep,
+            ArchiveSource source,
+            ArchiveSettings settings,
+            ArchiveStore store,
+            KeyTrial trial,
+            Upkeep.Teller teller,
+            LongSupplier clock) {
+        this.environment = environment;
+        this.upkeep = upkeep;
+        this.source = source;
+        this.settings = settings;
+        keys = KeyRing.of(settings.keys());
+        this.store = store;
+        this.teller = teller;
+        this.clock = clock;
+        inspection = new Inspection(environment, store, keys, trial);
+        renewals = new KeyRenewal(
+                store, keys, settings.retention(), source.group(), source.self().node());
+        healNanos = clock.getAsLong();
+        abandonedNanos = healNanos;
+    }
+
+    /** Records an object that this node has stored. Any thread. */
+    void stored(Stored object) {
+        inspection.stored(object);
+    }
+
+    /** Discards what is known, because the history is another one or other nodes have uploaded meanwhile. */
+    void reset() {
+        inspection.reset();
+        lost = Set.of();
+        unmergeable.clear();
+        renewals.reset();
+        firstArchived = Long.MAX_VALUE;
+    }
+
+    /** Checks that all objects are present, and reads a small share of them. */
+    void look(UUID current, Configuration configuration) throws IOException {
+        Map<String, Stored> young = inspection.young();
+        ArchiveHistory history = ArchiveHistory.list(store, source.group(), current);
+        upkeep.others().compare(history, source.lastIndex());
+        boolean found = inspection.read(history.all(), lost);
+        upkeep.unreadable(inspection.obstacle());
+        if (found || !inspection.isAsExpected(young, history.all())) {
+            tend(current, configuration);
+        }
+    }
+
+    /** Does all maintenance. */
+    void tend(UUID current, Configuration configuration) throws IOException {
+        Map<String, Stored> young = inspection.young();
+        long end = upkeep.archivedTo();
+        ArchiveHistory history = ArchiveHistory.list(store, source.group(), current);
+        List<Stored> listed = history.all();
+        Inventory inventory = new Inventory(environment, store, settings, history);
+        ArchiveManifest previous = Inventory.newest(store, keys, history);
+        long nowNanos = clock.getAsLong();
+        ArchiveAge age = age(previous, history, nowNanos);
+        Damage found = Damage.of(inspection.findings(history, previous, young), previous);
+        firstArchived = Math.min(firstArchived, first(listed));
+        firstArchived = Math.min(firstArchived, first(found.objects()));
+        history.remove(found.objects());
+        long keptFrom = inventory.leaveOutOld(previous == null ? 0 : previous.keptFrom(), age);
+        upkeep.listed(history, end);
+
+        ObjectWriter objects = new ObjectWriter(
+                environment, store, keys, source.group(), current, source.self().node());
+        Healing healing = new Healing(environment, source, objects, history, configuration);
+        report(found.fresh(), end);
+        boolean heals = found.fresh().isEmpty() || nowNanos - healNanos >= 0;
+        if (heals) {
+            heal(history, healing, found.fresh(), keptFrom, end);
+        }
+        Duplicates.resolve(store, history);
+        long renewal = renewals.renew(history, objects, environment.currentTimeMillis());
+        Merging merging = new Merging(store, keys, objects, unmergeable);
+        merging.merge(history);
+        Duplicates.resolve(store, history); // merging may have stored an object again
+
+        Damage left = found.unhealed(history, keptFrom, firstArchived, age);
+        if (history.logs().isEmpty() && history.snapshots().isEmpty() && left.isEmpty()) {
+            return; // nothing was archived yet, so a manifest would suggest a loss
+        }
+        List<Lost> given =
+                heals ? left.lostAt(age) : left.without(found.fresh()).lostAt(age);
+        List<OtherHistory> others = others(history, previous, age);
+        ArchiveManifest manifest =
+                inventory.write(objects, previous, keptFrom, left.objects(), given, age, others, source.otherSite());
+        countedNanos = nowNanos;
+        inventory.remove(found.superfluous(left));
+        inventory.removeOld();
+        renewals.report(history);
+        inspection.recorded(young, listed, history.all(), left);
+        lost = left.names();
+        reportEnd(found.fresh(), left.fresh(), heals, end);
+        upkeep.damage(heals ? Damage.shown(manifest) : found.fresh());
+        upkeep.listed(history, end);
+        if (!heals) {
+            upkeep.request(healNanos);
+        } else if (!found.fresh().isEmpty()) {
+            healed();
+        }
+        if (renewal != KeyRenewal.NEVER) {
+            upkeep.request(nowNanos + TimeUnit.MILLISECONDS.toNanos(renewal));
+        }
+        if (inspection.suspects(merging.damaged())) {
+            upkeep.request(nowNanos);
+        }
+        removeAbandoned();
+    }
+
+    private ArchiveAge age(@Nullable ArchiveManifest previous, ArchiveHistory history, long nowNanos) {
+        long passedNanos = inspection.hasWritten(history.manifests()) ? nowNanos - countedNanos : 0;
+        return (previous == null ? ArchiveAge.NEW : previous.age())
+                .after(
+                        TimeUnit.NANOSECONDS.toMillis(passedNanos),
+                        history.archivedTo(),
+                        settings.retention().toMillis());
+    }
+
+    /** Archives again what is missing or damaged, and a snapshot if one is needed. */
+    private void heal(ArchiveHistory history, Healing healing, Damage fresh, long keptFrom, long end)
+            throws IOException {
+        healing.replaceSnapshots(fresh.objects());
+        healing.fillLog(Math.max(firstArchived, keptFrom + 1), end);
+        upkeep.listed(history, end);
+        archiveSnapshot(history, healing, end);
+        if (!upkeep.isRestorable()) { // there is no snapshot, or none that fits
+            healing.fillLog(keptFrom + 1, end);
+            upkeep.listed(history, end);
+        }
+    }
+
+    /** Returns the first entry that these objects contain or follow on from, even if they are missing now. */
+    private static long first(List<Stored> objects) {
+        long first = Long.MAX_VALUE;
+        for (Stored object : objects) {
+            ArchiveName name = object.name();
+            if (name.kind() != Kind.MANIFEST) {
+                first = Math.min(first, name.kind() == Kind.LOG ? name.first() : name.first() + 1);
+            }
+        }
+        return first;
+    }
+
+    /** Deletes earlier histories if the present one can replace them. */
+    private List<OtherHistory> others(ArchiveHistory history, @Nullable ArchiveManifest previous, ArchiveAge age)
+            throws IOException {
+        boolean isWhole = !history.ranges().isEmpty() && upkeep.isRestorable();
+        return upkeep.others()
+                .tend(
+                        history,
+                        previous == null ? List.of() : previous.others(),
+                        age,
+                        isWhole ? settings.retention().toMillis() : Long.MAX_VALUE);
+    }
+
+    /** Removes once a day what killed processes have left. */
+    private void removeAbandoned() {
+        long now = clock.getAsLong();
+        if (now - abandonedNanos >= 0) {
+            abandonedNanos = now + ABANDONED_NANOS;
+            try {
+                store.removeAbandoned();
+            } catch (IOException e) { // unfinished objects only cost a little money
+                LOG.warn("what interrupted uploads have left in {} could not be removed", store, e);
+            }
+        }
+    }
+
+    private void report(Damage fresh, long index) {
+        if (!fresh.isEmpty()) {
+            if (!upkeep.damage().names().containsAll(fresh.names())) {
+                teller.tell(ArchiveStep.DAMAGED, index, fresh.toString());
+            }
+            upkeep.damage(fresh);
+        }
+    }
+
+    /** Determines when lost objects may be uploaded again. */
+    private void healed() {
+        long now = clock.getAsLong();
+        boolean again = now - healNanos < MOST_HEAL_NANOS;
+        healWaitNanos =
+                again ? Math.max(LEAST_HEAL_NANOS, Math.min(2 * healWaitNanos, MOST_HEAL_NANOS)) : LEAST_HEAL_NANOS;
+        healNanos = now + healWaitNanos;
+    }
+
+    private void reportEnd(Damage fresh, Damage left, boolean heals, long index) {
+        if (!heals || fresh.isEmpty()) {
+            return;
+        }
+        if (left.isEmpty()) {
+            teller.tell(ArchiveStep.CAUGHT_UP, index, "what was missing or damaged is archived again");
+        } else {
+            teller.tell(
+                    ArchiveStep.GAP,
+                    index,
+                    left.findings().get(0) + (left.findings().size() == 1 ? "" : ", and others")
+                            + ". This node no longer has what was in it, so some states cannot be restored any more;"
+                            + " 'ha-admin archive list' shows those that can");
+        }
+    }
+
+    private void archiveSnapshot(ArchiveHistory history, Healing healing, long end) throws IOException {
+        List<SnapshotInfo> own = source.snapshots().list();
+        if (own.isEmpty()) {
+            return;
+        }
+        SnapshotInfo info = own.get(0);
+        long index = info.position().index();
+        boolean wanted = upkeep.neededSnapshot() > 0 || history.needsSnapshot(info.position());
+        if (!wanted || history.snapshots().containsKey(index) || !info.lineage().equals(history.lineage())) {
+            return;
+        }
+        Stored stored = healing.snapshot(info);
+        upkeep.listed(history, end);
+        teller.tell(ArchiveStep.SNAPSHOT, index, "archived with " + stored.bytes() + " bytes");
+    }
+}

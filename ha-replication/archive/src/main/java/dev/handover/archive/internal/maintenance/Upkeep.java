@@ -1,0 +1,372 @@
+package dev.handover.archive.internal.maintenance;
+
+import dev.handover.archive.ArchiveSettings;
+import dev.handover.archive.ArchiveSource;
+import dev.handover.archive.ArchiveStore;
+import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveManifest;
+import dev.handover.archive.internal.format.ArchiveName;
+import dev.handover.archive.internal.format.KeyRing;
+import dev.handover.Configuration;
+import dev.handover.archive.internal.format.ArchiveHistory.Range;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
+import dev.handover.event.HaEvent.ArchiveStep;
+import dev.handover.internal.Environment;
+import dev.handover.io.IoErrors;
+import dev.handover.logging.Loggers;
+import java.io.IOException;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Maintains the archive of one group apart from the upload of its log. The node that uploads archives snapshots, merges
+ * log objects, writes manifests, repairs missing or damaged objects, and removes old ones. It always starts from what
+ * the store lists, so it does not matter which node did what before. The other nodes only read the manifests.
+ *
+ * <p>{@link #run} and {@link #runDue} are called by one thread at a time, other methods by any thread.
+ */
+public final class Upkeep {
+    private static final Logger LOG = Loggers.of(Upkeep.class);
+
+    /** Reports an event. */
+    @FunctionalInterface
+    public interface Teller {
+        void tell(ArchiveStep step, long index, String detail);
+    }
+
+    private static final long EVERY_NANOS = TimeUnit.MINUTES.toNanos(15);
+    /** Interval if nothing is archived meanwhile. */
+    private static final long IDLE_NANOS = TimeUnit.DAYS.toNanos(1);
+
+    /** Interval if {@link #MUCH} is archived meanwhile, in bytes. */
+    private static final long MUCH_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long SOON_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MUCH = 256L << 20;
+
+    /** Minimum time between two looks at the objects. */
+    private static final long LOOK_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** Time between looks, for each group of the node, so that many groups do not send requests all the time. */
+    private static final long LOOK_OF_EACH_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** The same for looks at other histories. */
+    private static final long OTHERS_OF_EACH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** Looks take at most one part of the time in this number. */
+    private static final long LOOK_SHARE = 50;
+
+    private final ArchiveSource source;
+    private final ArchiveSettings settings;
+    private final ArchiveStore store;
+    private final LongSupplier clock;
+    private final Tending tending;
+    private final OtherHistories others;
+    private final Blockade blockade;
+
+    private volatile @Nullable UUID lineage;
+    private volatile boolean active;
+    private volatile long neededSnapshot;
+    private volatile @Nullable Range newest;
+    private volatile String failure = "";
+    private volatile Damage damage = Damage.NONE;
+    private volatile String unreadable = "";
+    /** Log time of the first entry of the group; 0 if it is not known. It never changes. */
+    private volatile long beginMillis;
+
+    private volatile long nextNanos;
+    private volatile long lookNanos;
+    private volatile long archivedTo;
+    /**
+     * Whether the running thread's knowledge is outdated, because the history is another one or other nodes have
+     * uploaded.
+     */
+    private volatile boolean changed = true;
+    /** Whether what is known about other histories is outdated, because the present history is another one. */
+    private volatile boolean isNew = true;
+
+    private long ranNanos;
+    private long storedBytes;
+    /** The newest manifest by another node that was read. Used only by the running thread. */
+    private @Nullable ArchiveName seen;
+
+    public Upkeep(
+            Environment environment,
+            ArchiveSource source,
+            ArchiveSettings settings,
+            ArchiveStore store,
+            KeyTrial trial,
+            Blockade blockade,
+            Teller teller,
+            LongSupplier clock) {
+        this.blockade = blockade;
+        this.source = source;
+        this.settings = settings;
+        this.store = store;
+        this.clock = clock;
+        tending = new Tending(environment, this, source, settings, store, trial, teller, clock);
+        nextNanos = clock.getAsLong();
+        lookNanos = nextNanos;
+        others = new OtherHistories(store, source.group(), teller, nextNanos);
+    }
+
+    /** Begins the maintenance of a history. */
+    public synchronized void begin(UUID next) {
+        lineage = next;
+        neededSnapshot = 0;
+        newest = null;
+        failure = "";
+        archivedTo = 0;
+        beginMillis = 0;
+        damage = Damage.NONE;
+        unreadable = "";
+        changed = true;
+        isNew = true;
+    }
+
+    /** Stops the maintenance, because another node is responsible. */
+    public void pause() {
+        if (active) {
+            active = false;
+            failure = ""; // the other node reports its own failures
+        }
+    }
+
+    /**
+     * Starts the maintenance, because this node is responsible.
+     *
+     * @param behind last entry that is archived
+     */
+    public synchronized void resume(long behind) {
+        archivedTo = behind;
+        if (!active) {
+            active = true;
+            changed = true;
+            request(clock.getAsLong());
+        }
+    }
+
+    synchronized void request(long atNanos) {
+        nextNanos = nextNanos - atNanos < 0 ? nextNanos : atNanos;
+    }
+
+    /**
+     * Requests a snapshot, because the archived log continues after this index and the entries before it are missing.
+     */
+    public synchronized void needSnapshot(long index) {
+        neededSnapshot = index;
+        request(clock.getAsLong());
+    }
+
+    /**
+     * Returns the lowest index of a snapshot without which the end of the archived log cannot be restored; 0 if none is
+     * needed.
+     */
+    public long neededSnapshot() {
+        return neededSnapshot;
+    }
+
+    /** Records an object that was added to the archived log. */
+    public synchronized void stored(Stored log) {
+        tending.stored(log);
+        archivedTo = log.name().last();
+        storedBytes += log.bytes();
+        boolean isNew = newest == null && neededSnapshot == 0;
+        long wait = isNew ? SOON_NANOS : storedBytes >= MUCH ? MUCH_NANOS : EVERY_NANOS;
+        if (ranNanos + wait - nextNanos < 0) {
+            nextNanos = ranNanos + wait;
+        }
+    }
+
+    /** Records what the store has. */
+    public void listed(ArchiveHistory history) throws IOException {
+        listed(history, history.archivedTo());
+    }
+
+    /**
+     * Records what the store has.
+     *
+     * @param end last entry that was archived. Entries up to it that the store does not have are missing
+     */
+    void listed(ArchiveHistory history, long end) throws IOException {
+        long begin = beginMillis;
+        if (begin == 0) {
+            begin = history.findBeginning(store);
+            beginMillis = begin;
+        }
+        history.beginsAt(begin);
+        note(history.ranges(), history, end);
+    }
+
+    private synchronized void note(List<Range> ranges, ArchiveHistory history, long end) {
+        Range last = ranges.isEmpty() ? null : ranges.get(ranges.size() - 1);
+        long needed = neededSnapshot;
+        if (last == null || last.to() < end) {
+            needed = Math.max(needed, history.archivedTo() < end ? end : history.lastPart() - 1);
+        } else if (last.to() >= needed) {
+            needed = 0;
+        }
+        newest = last;
+        neededSnapshot = needed;
+    }
+
+    /** Returns whether the end of the archived log can be restored. */
+    public boolean isRestorable() {
+        return neededSnapshot == 0;
+    }
+
+    /** Returns the range of restorable states that ends with the newest archived one; null if it is not known. */
+    public @Nullable
+    Range newestRange() {
+        return newest;
+    }
+
+    /** Returns what is wrong; empty if there is no problem. */
+    public String problem() {
+        String shared = shared();
+        return !failure.isEmpty()
+                ? failure
+                : !shared.isEmpty() ? shared : !damage.isEmpty() ? damage.toString() : unreadable;
+    }
+
+    /**
+     * Returns which other cluster archives in the same place; empty if none is known, or if this node does not upload.
+     */
+    public String shared() {
+        return active ? others.shared() : "";
+    }
+
+    /** Returns the group's other histories. */
+    OtherHistories others() {
+        return others;
+    }
+
+    void damage(Damage value) {
+        damage = value;
+    }
+
+    Damage damage() {
+        return damage;
+    }
+
+    /** Sets why this node could not decrypt or read the archive; empty if it could. */
+    void unreadable(String value) {
+        unreadable = value;
+    }
+
+    /** Returns the last entry that this node has archived, or knows to be archived. */
+    long archivedTo() {
+        return archivedTo;
+    }
+
+    /** Returns the number of objects that are missing or damaged. */
+    public int damaged() {
+        return damage.findings().size();
+    }
+
+    /**
+     * Returns whether {@link #runDue} should be called.
+     *
+     * @param groups number of groups that this node archives
+     */
+    public boolean isDue(long nowNanos, int groups) {
+        return active && (nowNanos - nextNanos >= 0 || others.isDue(nowNanos - groups * OTHERS_OF_EACH_NANOS))
+                || lineage != null && nowNanos - lookNanos >= Math.max(0, groups * LOOK_OF_EACH_NANOS - LOOK_NANOS);
+    }
+
+    /** Does what is due. */
+    public void runDue() {
+        long begun = clock.getAsLong();
+        boolean looksAtOthers = active && others.isDue(begun);
+        if (looksAtOthers) {
+            lookAtOthers(begun);
+        }
+        if (active && begun - nextNanos >= 0) {
+            run();
+        } else if (!looksAtOthers || begun - lookNanos >= 0) {
+            attempt(active ? tending::look : (current, configuration) -> glance(current));
+        } else {
+            return;
+        }
+        long now = clock.getAsLong();
+        lookNanos = Math.max(lookNanos, now + LOOK_NANOS);
+    }
+
+    /** Checks the other histories. A store that does not answer is reported by the uploads. */
+    private void lookAtOthers(long nowNanos) {
+        UUID current = lineage;
+        if (current == null) {
+            return;
+        }
+        if (isNew) {
+            isNew = false;
+            others.reset(nowNanos);
+        }
+        try {
+            others.look(current, archivedTo, nowNanos);
+        } catch (IOException e) {
+            LOG.debug("the other histories of group {} could not be listed in {}", source.group(), store, e);
+        }
+    }
+
+    /** Does all maintenance now. */
+    public void run() {
+        synchronized (this) {
+            ranNanos = clock.getAsLong();
+            nextNanos = ranNanos + IDLE_NANOS;
+            storedBytes = 0;
+        }
+        attempt(tending::tend);
+    }
+
+    @FunctionalInterface
+    private interface Task {
+        void run(UUID current, Configuration configuration) throws IOException;
+    }
+
+    private void attempt(Task task) {
+        UUID current = lineage;
+        Configuration configuration = source.configuration();
+        if (current == null || configuration == null || !configuration.lineage().equals(current)) {
+            return;
+        }
+        long begunNanos = clock.getAsLong();
+        if (changed) {
+            changed = false;
+            tending.reset();
+            seen = null;
+        }
+        try {
+            task.run(current, configuration);
+            if (!failure.isEmpty()) {
+                failure = "";
+                blockade.succeeded(archivedTo);
+            }
+        } catch (IOException | RuntimeException e) {
+            if (!(e instanceof MergedMeanwhileException)) {
+                failure = IoErrors.reason(e);
+                blockade.failed(e, archivedTo);
+            }
+            synchronized (this) {
+                nextNanos = clock.getAsLong() + AGAIN_NANOS;
+            }
+        }
+        long now = clock.getAsLong();
+        lookNanos = now + Math.max(LOOK_NANOS, LOOK_SHARE * (now - begunNanos));
+    }
+
+    /** Reads the findings of the responsible node, on a node that does not upload. */
+    private void glance(UUID current) throws IOException {
+        ArchiveHistory manifests = ArchiveHistory.manifests(store, source.group(), current);
+        List<Stored> all = manifests.manifests();
+        ArchiveName last = all.isEmpty() ? null : all.get(all.size() - 1).name();
+        if (last != null && !last.equals(seen)) {
+            ArchiveManifest manifest = Inventory.newest(store, KeyRing.of(settings.keys()), manifests);
+            damage = manifest == null ? Damage.NONE : Damage.shown(manifest);
+            unreadable = "";
+            seen = last;
+        }
+    }
+}

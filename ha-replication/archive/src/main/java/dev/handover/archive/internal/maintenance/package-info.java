@@ -1,0 +1,7 @@
+/**
+ * Internal: archives snapshots, and checks, repairs, merges and removes objects. {@code Upkeep} decides when, and {@code Tending} does it. No release promises this package.
+ */
+@NullMarked
+package dev.handover.archive.internal.maintenance;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,340 @@
+package dev.handover.archive.internal.upload;
+
+import dev.handover.archive.ArchiveSettings;
+import dev.handover.archive.ArchiveSource;
+import dev.handover.archive.ArchiveStatus;
+import dev.handover.archive.ArchiveStore;
+import dev.handover.archive.internal.format.KeyRing;
+import dev.handover.archive.internal.maintenance.Blockade;
+import dev.handover.archive.internal.maintenance.KeyTrial;
+import dev.handover.archive.internal.maintenance.Upkeep;
+import dev.handover.Configuration;
+import dev.handover.ReplicaId;
+import dev.handover.archive.internal.format.ArchiveHistory.Range;
+import dev.handover.event.HaEvent;
+import dev.handover.event.HaEvent.ArchiveStep;
+import dev.handover.internal.Environment;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One node's part in the archive of one group. The first follower of the in-sync set uploads, or the leader if there is
+ * no follower. The others look at the store every ten seconds while there is something to archive, and upload if they
+ * see no progress: the responsible node may not reach the store, or have no archive configured. If two nodes upload,
+ * objects overlap, which does no harm.
+ *
+ * <p>A node either watches ({@link Watching}) or has to upload ({@link Uploading}). What is archived of the group's
+ * present history is in {@link HistoryProgress}.
+ *
+ * <p>{@link #step} is called by one thread at a time, other methods by any thread.
+ */
+public final class GroupArchiver {
+    private static final long LEAST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** The archive is reported to be behind after this time. */
+    static final long BEHIND_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** How soon committed entries are uploaded. */
+    enum Pace {
+        /** After the interval of the settings, or when they fill an object. */
+        REGULAR,
+        /** At once. */
+        HURRIED,
+        /** At once, whichever node is responsible: the replica has stopped. */
+        LAST
+    }
+
+    private final Environment environment;
+    private final ArchiveSource source;
+    private final Consumer<HaEvent> events;
+    private final Upkeep upkeep;
+    private final ArchivedGroup group;
+    private final StoreTrouble trouble;
+
+    private volatile HistoryProgress history;
+    private Watching watching;
+    /** Null while this node only watches. */
+    private volatile @Nullable Uploading uploading;
+    /** Whether this node may have to upload. */
+    private volatile boolean takesPart = true;
+
+    private volatile Pace pace = Pace.REGULAR;
+    private volatile @Nullable Configuration lastConfiguration;
+    private volatile boolean toldBehind;
+
+    public GroupArchiver(
+            ArchiveSource source,
+            ArchiveSettings settings,
+            ArchiveStore store,
+            Consumer<HaEvent> events,
+            ArchiveResources resources) {
+        this(source, settings, store, events, resources, resources.environment()::nanoTime);
+    }
+
+    /** @param upkeepClock in nanoseconds, as {@link Environment#nanoTime} */
+    public GroupArchiver(
+            ArchiveSource source,
+            ArchiveSettings settings,
+            ArchiveStore store,
+            Consumer<HaEvent> events,
+            ArchiveResources resources,
+            LongSupplier upkeepClock) {
+        environment = resources.environment();
+        this.source = source;
+        this.events = events;
+        Blockade blockade = new Blockade(this::tell);
+        trouble = new StoreTrouble(blockade);
+        KeyTrial trial = new KeyTrial(
+                store,
+                KeyRing.of(settings.keys()),
+                source.group(),
+                source.self().node());
+        upkeep = new Upkeep(environment, source, settings, store, trial, blockade, this::tell, upkeepClock);
+        group = new ArchivedGroup(source, settings, store, resources, trial, upkeep, this::tell);
+        history = new HistoryProgress(group, null, environment.nanoTime());
+        watching = new Watching(group, history);
+    }
+
+    public Upkeep upkeep() {
+        return upkeep;
+    }
+
+    /** The replica is archived no more. */
+    public void end() {
+        EntryBuffer.of(source).end();
+    }
+
+    /** Whether there may be something to do; cheap. */
+    public boolean isIdle() {
+        return history.isIdle();
+    }
+
+    /** Returns whether this node has nothing to upload and nothing to watch. */
+    public boolean isQuiet() {
+        return !takesPart || isIdle() && isFinished();
+    }
+
+    /**
+     * Uploads what is committed here and not archived, whoever is responsible: the replica has stopped, and nobody else
+     * may be left. Returns whether there is something to wait for.
+     */
+    public boolean finish() {
+        Configuration known = source.configuration();
+        if (lastConfiguration == null) {
+            lastConfiguration = known;
+        }
+        pace = lastConfiguration == null ? Pace.HURRIED : Pace.LAST;
+        return pace == Pace.LAST && !isFinished();
+    }
+
+    public boolean isFinished() {
+        return history.isFinished();
+    }
+
+    /** The first entry that this node may have to upload; above all entries if there is none. */
+    public long neededFrom() {
+        return takesPart ? history.neededFrom() : Long.MAX_VALUE;
+    }
+
+    /** Says that the store does not answer; empty if it does. Any thread. */
+    public void waitsFor(String value) {
+        trouble.silence(value);
+    }
+
+    /** Uploads at once from now on, if this node uploads at all. */
+    public boolean hurry() {
+        boolean uploads = uploads();
+        if (pace != Pace.LAST) {
+            pace = uploads ? Pace.HURRIED : Pace.REGULAR;
+        }
+        return uploads;
+    }
+
+    private boolean uploads() {
+        Uploading current = uploading;
+        return current != null && current.hasBegun();
+    }
+
+    /** Does what is to be done now. Returns after how many nanoseconds it wants to be called again. */
+    public long step() {
+        Pace now = pace;
+        boolean last = now == Pace.LAST;
+        Configuration configuration = last ? lastConfiguration : source.configuration();
+        takesPart = configuration != null && (last || configuration.isInSync(source.self()));
+        if (configuration == null || !takesPart) {
+            stopUploading();
+            return LEAST_WAIT_NANOS;
+        }
+        if (!history.isOf(configuration.lineage())) {
+            begin(configuration.lineage());
+        }
+        lastConfiguration = configuration;
+        int rank = last ? 0 : rank(configuration);
+        try {
+            Uploading current = assign(rank);
+            long next = current == null ? watch(rank) : upload(current, configuration, now);
+            boolean hasNothingToUpload = current == null || uploading == null || isFinished();
+            trouble.answered(hasNothingToUpload, history.archivedTo());
+            return next;
+        } catch (IOException | RuntimeException e) {
+            forgetUploader();
+            return trouble.failed(e, history.archivedTo());
+        }
+    }
+
+    private void begin(UUID lineage) {
+        HistoryProgress next = new HistoryProgress(group, lineage, history.completeNanos());
+        history = next;
+        watching = new Watching(group, next);
+        Uploading current = uploading;
+        if (current != null) {
+            current.begin(next);
+        }
+        upkeep.begin(lineage);
+    }
+
+    /** Returns what this node uploads, or null if it watches. */
+    private @Nullable Uploading assign(int rank) {
+        Uploading current = uploading;
+        if (rank == 0) {
+            if (current == null) {
+                current = new Uploading(group, trouble, history, false);
+                uploading = current;
+            }
+            current.becomeResponsible();
+            return current;
+        }
+        return current != null && current.replaces() ? current : null;
+    }
+
+    /** What others have uploaded meanwhile is looked up before this node goes on. */
+    private void forgetUploader() {
+        Uploading current = uploading;
+        if (current != null) {
+            current.forgetUploader();
+        }
+        EntryBuffer.of(source).stop();
+    }
+
+    private void stopUploading() {
+        uploading = null;
+        EntryBuffer.of(source).stop();
+        upkeep.pause();
+    }
+
+    /** Place among those who may upload; 0 uploads. */
+    private int rank(Configuration configuration) {
+        int followers = 0;
+        int before = 0;
+        for (ReplicaId replica : configuration.inSync()) {
+            if (!replica.equals(configuration.leader())) {
+                followers++;
+                before += replica.compareTo(source.self()) < 0 ? 1 : 0;
+            }
+        }
+        return configuration.leader().equals(source.self()) ? followers : before;
+    }
+
+    private long upload(Uploading current, Configuration configuration, Pace now) throws IOException {
+        boolean stored = current.upload(configuration, now);
+        if (current.isReplaced()) {
+            stopUploading();
+            return Watching.LOOK_NANOS;
+        }
+        return stored && source.commitIndex() > history.archivedTo() ? 0 : current.waitNanos();
+    }
+
+    private long watch(int rank) throws IOException {
+        stopUploading();
+        if (watching.look(rank, !trouble.failure().isEmpty())) {
+            uploading = new Uploading(group, trouble, history, true);
+            return 0;
+        }
+        return LEAST_WAIT_NANOS;
+    }
+
+    // ---- status
+
+    /** Reports a lag that has become long, or is over. */
+    public void checkLag(long nowNanos) {
+        Uploading current = uploading;
+        if (current == null) {
+            toldBehind = false;
+            return;
+        }
+        HistoryProgress progress = history;
+        if (progress.isIdle() && source.lastIndex() <= progress.archivedTo()) { // a follower learns of commits later
+            progress.complete(nowNanos); // so that the next entry is not taken for an old one
+        }
+        long lag = progress.isIdle() ? 0 : nowNanos - later(progress.completeNanos(), current.sinceNanos());
+        long overdue = lag - group.settings().interval().toNanos();
+        if (!toldBehind && overdue > BEHIND_NANOS) {
+            toldBehind = true;
+            tell(ArchiveStep.BEHIND, progress.archivedTo(), describeLag(progress, TimeUnit.NANOSECONDS.toSeconds(lag)));
+        } else if (toldBehind && overdue < BEHIND_NANOS / 2) {
+            toldBehind = false;
+            tell(ArchiveStep.CAUGHT_UP, progress.archivedTo(), "everything is archived again");
+        }
+    }
+
+    private static long later(long nanos, long otherNanos) {
+        return nanos - otherNanos > 0 ? nanos : otherNanos;
+    }
+
+    private String describeLag(HistoryProgress progress, long seconds) {
+        long missing = source.commitIndex() - progress.archivedTo();
+        String what = !progress.isListed()
+                ? "nothing was archived in the last " + seconds + " s"
+                : missing + (missing == 1 ? " entry" : " entries") + " of the last " + seconds + " s "
+                        + (missing == 1 ? "is" : "are") + " not archived";
+        String cause = trouble.toString();
+        return what + (cause.isEmpty() ? "" : ": " + cause);
+    }
+
+    private void tell(ArchiveStep step, long index, String detail) {
+        events.accept(
+                new HaEvent.Archive(environment.now(), source.self().node(), source.group(), step, index, detail));
+    }
+
+    public ArchiveStatus status() {
+        Configuration configuration = source.configuration();
+        if (configuration != null && configuration.followsOtherSite()) { // the other site archives, so nothing is late
+            return new ArchiveStatus(source.group(), false, history.archivedTo(), null, null, null, 0, "", null);
+        }
+        Instant now = environment.now();
+        long nanos = environment.nanoTime();
+        HistoryProgress progress = history;
+        Uploading current = uploading;
+        boolean uploads = current != null && current.hasBegun();
+        String problem = trouble.toString();
+        boolean isCompleteKnown = progress.isCompleteKnown();
+        long archived = progress.archivedTo();
+        boolean isComplete = isCompleteKnown && upkeep.isRestorable() && source.lastIndex() <= archived;
+        long ago = isComplete ? 0 : Math.max(0, nanos - progress.completeNanos());
+        Duration age = null;
+        if (isCompleteKnown) {
+            age = Duration.ofNanos(ago);
+        } else if (current != null && !problem.isEmpty()) {
+            age = Duration.ofNanos(Math.max(0, nanos - current.sinceNanos()));
+        }
+        long commitIndex = source.commitIndex();
+        Range range = upkeep.isRestorable() ? upkeep.newestRange() : null;
+        return new ArchiveStatus(
+                source.group(),
+                uploads,
+                archived,
+                uploads || progress.isIdle() ? Math.max(0, commitIndex - archived) : null,
+                range == null ? null : Instant.ofEpochMilli(range.fromMillis()),
+                isCompleteKnown ? now.minusNanos(ago) : null,
+                upkeep.damaged(),
+                problem.isEmpty() ? upkeep.problem() : problem,
+                age,
+                upkeep.shared(),
+                group.settings().interval());
+    }
+}

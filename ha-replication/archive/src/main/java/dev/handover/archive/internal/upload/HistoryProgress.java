@@ -1,0 +1,196 @@
+package dev.handover.archive.internal.upload;
+
+import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveName;
+import dev.handover.archive.internal.maintenance.Upkeep;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
+import dev.handover.archive.internal.format.ArchiveName.Kind;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How much of one history of a group is archived, as far as this node knows. A new history gets a new object.
+ *
+ * <p>Methods that may throw {@link IOException} ask the store and are called by the thread that steps. Others may be
+ * called by any thread.
+ */
+final class HistoryProgress {
+    private static final long LIST_ALL_NANOS = TimeUnit.MINUTES.toNanos(15);
+
+    private final ArchivedGroup group;
+    private final @Nullable UUID lineage;
+
+    private volatile long archivedTo;
+    /** Whether the store has been listed, so that {@link #archivedTo} is known. */
+    private volatile boolean isListed;
+
+    private long archivedSnapshot;
+    private long lookedNanos;
+    private long listedAllNanos;
+    private long triedKeysNanos;
+
+    /** When everything up to this index is archived, everything that was committed before {@link #markNanos} is. */
+    private long markIndex;
+
+    private long markNanos;
+
+    private volatile long completeNanos;
+    private volatile boolean isCompleteKnown;
+
+    /**
+     * @param lineage null before the group's configuration is known
+     * @param completeNanos time from which a lag is measured until something is archived
+     */
+    HistoryProgress(ArchivedGroup group, @Nullable UUID lineage, long completeNanos) {
+        this.group = group;
+        this.lineage = lineage;
+        this.completeNanos = completeNanos;
+    }
+
+    boolean isOf(UUID other) {
+        return other.equals(lineage);
+    }
+
+    /** The last entry that is known to be archived. */
+    long archivedTo() {
+        return archivedTo;
+    }
+
+    void archivedTo(long index) {
+        archivedTo = index;
+    }
+
+    /** The first entry that may not be archived. */
+    long neededFrom() {
+        return isListed ? archivedTo + 1 : 1;
+    }
+
+    boolean isListed() {
+        return isListed;
+    }
+
+    /** Whether every entry that is known to be committed is archived. */
+    boolean isFinished() {
+        return isListed && group.source().commitIndex() <= archivedTo;
+    }
+
+    /** Whether the group can be restored, up to every entry that is known to be committed. */
+    boolean isIdle() {
+        return isCompleteKnown
+                && group.upkeep().isRestorable()
+                && group.source().commitIndex() <= archivedTo;
+    }
+
+    // ---- the time up to which everything is archived
+
+    /** Everything that was committed before this time is archived. */
+    void complete(long nanos) {
+        if (group.upkeep().isRestorable()) {
+            completeNanos = nanos;
+            isCompleteKnown = true;
+        }
+    }
+
+    long completeNanos() {
+        return completeNanos;
+    }
+
+    /** Whether {@link #completeNanos} was found out, and is not only the beginning. */
+    boolean isCompleteKnown() {
+        return isCompleteKnown;
+    }
+
+    /** Remembers the end of the log at this time, unless an earlier end is still to be archived. */
+    void mark(long lastIndex, long nanos) {
+        if (markIndex <= archivedTo || markIndex > lastIndex) {
+            markIndex = lastIndex;
+            markNanos = nanos;
+        }
+    }
+
+    /** Notes that everything before the mark is archived, if it is. */
+    void checkMark() {
+        if (archivedTo >= markIndex) {
+            complete(markNanos);
+        }
+    }
+
+    // ---- the store
+
+    /** Time since the store was asked last. */
+    long sinceLookNanos(long nowNanos) {
+        return nowNanos - lookedNanos;
+    }
+
+    boolean wasEverListed() {
+        return listedAllNanos != 0;
+    }
+
+    /** Lists what is new in the store, and from time to time everything. */
+    void lookUp() throws IOException {
+        long now = group.environment().nanoTime();
+        lookedNanos = now;
+        Upkeep upkeep = group.upkeep();
+        boolean isKnown = upkeep.isRestorable() && upkeep.newestRange() != null;
+        if (listedAllNanos != 0 && now - listedAllNanos <= LIST_ALL_NANOS && isKnown) {
+            long before = archivedTo;
+            for (Stored log : newLogs(before)) {
+                archivedTo = Math.max(archivedTo, log.name().last());
+            }
+            if (archivedTo > before || group.source().commitIndex() <= before) {
+                return;
+            }
+            // what is new may have been merged with what was there before
+        }
+        ArchiveHistory history =
+                ArchiveHistory.list(group.store(), group.source().group(), knownLineage());
+        listedAllNanos = now;
+        upkeep.listed(history);
+        archivedTo = Math.max(archivedTo, history.archivedTo());
+        isListed = true;
+        archivedSnapshot =
+                history.snapshots().isEmpty() ? 0 : history.snapshots().lastKey();
+    }
+
+    /** Returns the log objects that were stored since the archive ended at this index. */
+    List<Stored> logsSince(long index) throws IOException {
+        lookedNanos = group.environment().nanoTime();
+        return newLogs(index);
+    }
+
+    private List<Stored> newLogs(long behind) throws IOException {
+        return ArchiveHistory.logs(
+                group.store(),
+                group.source().group(),
+                knownLineage(),
+                ArchiveName.before(group.source().group(), knownLineage(), Kind.LOG, behind + 1));
+    }
+
+    private UUID knownLineage() {
+        return Objects.requireNonNull(lineage, "lineage");
+    }
+
+    /** Continues after the newest snapshot if another node came to a gap and has archived no log since. */
+    void passKnownGap() {
+        long firstIndex = group.source().firstIndex();
+        if (firstIndex > archivedTo + 1 && firstIndex <= archivedSnapshot + 1) {
+            archivedTo = archivedSnapshot;
+        }
+    }
+
+    /**
+     * Tries the keys before this node uploads, and from time to time, so that an operator learns early of a wrong one.
+     */
+    void tryKeys() throws IOException {
+        group.trial().run();
+        triedKeysNanos = group.environment().nanoTime();
+    }
+
+    boolean isKeyTrialDue(long nowNanos) {
+        return triedKeysNanos == 0 || nowNanos - triedKeysNanos >= LIST_ALL_NANOS;
+    }
+}

@@ -1,0 +1,65 @@
+package dev.handover.archive.internal.upload;
+
+import dev.handover.archive.internal.maintenance.Blockade;
+import dev.handover.io.IoErrors;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Why a group cannot be archived at the moment, and how long to wait before the next attempt. Texts may be read by any
+ * thread.
+ */
+final class StoreTrouble {
+    private static final long LEAST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MOST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private final Blockade blockade;
+
+    private volatile String failure = "";
+    private volatile String silence = "";
+    /** The last entry that was archived at the time of the failure. */
+    private long failedAt;
+
+    private long waitNanos = LEAST_WAIT_NANOS;
+
+    StoreTrouble(Blockade blockade) {
+        this.blockade = blockade;
+    }
+
+    /** Why the last attempt failed; empty if it did not. */
+    String failure() {
+        return failure;
+    }
+
+    /** What the store has not answered for some time; empty if it answers. */
+    void silence(String value) {
+        silence = value;
+    }
+
+    /** The failure, or else the silence; empty if there is neither. */
+    @Override
+    public String toString() {
+        return failure.isEmpty() ? silence : failure;
+    }
+
+    /** Notes a failed attempt. Returns after how many nanoseconds to try again. */
+    long failed(Exception e, long archivedTo) {
+        failure = IoErrors.reason(e);
+        failedAt = archivedTo;
+        blockade.failed(e, archivedTo);
+        long wait = waitNanos;
+        waitNanos = Math.min(2 * waitNanos, MOST_WAIT_NANOS);
+        return wait;
+    }
+
+    /**
+     * Notes that the store has answered. A store that is full or read-only answers, too: a failed upload is over only
+     * when there is nothing to upload, or more is archived than before.
+     */
+    void answered(boolean hasNothingToUpload, long archivedTo) {
+        waitNanos = LEAST_WAIT_NANOS;
+        if (!failure.isEmpty() && (hasNothingToUpload || archivedTo > failedAt)) {
+            failure = "";
+            blockade.succeeded(archivedTo);
+        }
+    }
+}

@@ -1,0 +1,208 @@
+package dev.handover.archive.internal.upload;
+
+import dev.handover.archive.ArchiveSource;
+import dev.handover.archive.internal.format.KeyRing;
+import dev.handover.archive.internal.format.ObjectWriter;
+import dev.handover.archive.internal.maintenance.Upkeep;
+import dev.handover.Configuration;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
+import dev.handover.event.HaEvent.ArchiveStep;
+import dev.handover.replication.storage.SnapshotInfo;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The time in which this node has to upload a group's log: from when it becomes responsible, or replaces a node that
+ * does not upload, until another node does it. Called by the thread that steps, except for two getters.
+ */
+final class Uploading {
+    private final ArchivedGroup group;
+    private final ArchiveSource source;
+    private final Upkeep upkeep;
+    private final StoreTrouble trouble;
+    private final long sinceNanos;
+
+    private HistoryProgress history;
+    /** Whether another node is responsible, which makes no progress. */
+    private boolean replaces;
+    /** Null before the beginning, and after a failure. */
+    private @Nullable LogUploader uploader;
+
+    private volatile boolean hasBegun;
+    /** Whether the beginning is reported with the first object: others may have failed for a reason. */
+    private boolean announces;
+
+    private long archivedAtLook;
+    /** Objects that this node has stored since it last looked for those of others. */
+    private final Set<String> own = new HashSet<>();
+
+    Uploading(ArchivedGroup group, StoreTrouble trouble, HistoryProgress history, boolean replaces) {
+        this.group = group;
+        source = group.source();
+        upkeep = group.upkeep();
+        sinceNanos = group.environment().nanoTime();
+        this.trouble = trouble;
+        this.history = history;
+        this.replaces = replaces;
+    }
+
+    /** Since when this node has to upload. Any thread. */
+    long sinceNanos() {
+        return sinceNanos;
+    }
+
+    /** Whether this node uploads, and does not only have to. Any thread. */
+    boolean hasBegun() {
+        return hasBegun;
+    }
+
+    boolean replaces() {
+        return replaces;
+    }
+
+    /** This node is responsible itself, if it was not before. */
+    void becomeResponsible() {
+        replaces = false;
+    }
+
+    /** The group has another history. Only the responsible node uploads it from its beginning. */
+    void begin(HistoryProgress next) {
+        history = next;
+        uploader = null;
+        replaces = false;
+    }
+
+    /** The next upload begins with a look at what others have uploaded meanwhile. */
+    void forgetUploader() {
+        uploader = null;
+    }
+
+    /** Uploads what is due. Returns whether something was. */
+    boolean upload(Configuration configuration, GroupArchiver.Pace pace) throws IOException {
+        LogUploader current = uploader;
+        if (current == null) {
+            current = beginUploader(configuration, pace);
+            uploader = current;
+        }
+        if (source.firstIndex() > current.needs()) {
+            current = passGap(configuration, current.archivedTo());
+            uploader = current;
+        }
+        long now = group.environment()
+                .nanoTime(); // before the index: what is committed in between is not claimed to be archived
+        history.mark(source.lastIndex(), now);
+        Stored stored = current.upload(configuration, pace != GroupArchiver.Pace.REGULAR);
+        if (stored != null) {
+            history.archivedTo(current.archivedTo());
+            upkeep.stored(stored);
+            if (replaces) {
+                own.add(stored.name().id());
+            }
+            if (announces) {
+                announces = false;
+                tell(ArchiveStep.STARTED, "this node archives the group, because no other node does");
+            }
+        }
+        history.checkMark();
+        return stored != null;
+    }
+
+    /** Time to the next upload, if there is nothing to upload at once. */
+    long waitNanos() {
+        return Objects.requireNonNull(uploader, "uploader").waitNanos();
+    }
+
+    private LogUploader beginUploader(Configuration configuration, GroupArchiver.Pace pace) throws IOException {
+        history.lookUp();
+        boolean first = !hasBegun;
+        if (first) {
+            history.tryKeys();
+        }
+        history.passKnownGap();
+        SnapshotInfo newest = newestSnapshot();
+        boolean disconnected = newest != null
+                && (history.archivedTo() == 0
+                        || upkeep.neededSnapshot() > newest.position().index());
+        LogUploader begun = disconnected ? continueBehindSnapshot(configuration) : newUploader(configuration);
+        hasBegun = true;
+        archivedAtLook = history.archivedTo();
+        own.clear();
+        announces = first && replaces;
+        if (first && !replaces && pace != GroupArchiver.Pace.LAST) {
+            tell(ArchiveStep.STARTED, "this node archives the group");
+        }
+        upkeep.resume(history.archivedTo());
+        return begun;
+    }
+
+    private LogUploader newUploader(Configuration configuration) {
+        return new LogUploader(
+                source,
+                group.resources(),
+                new ObjectWriter(
+                        group.environment(),
+                        group.store(),
+                        KeyRing.of(group.settings().keys()),
+                        source.group(),
+                        configuration.lineage(),
+                        source.self().node(),
+                        group.resources().budget()),
+                group.settings().interval().toNanos(),
+                history.archivedTo());
+    }
+
+    private @Nullable SnapshotInfo newestSnapshot() {
+        List<SnapshotInfo> all = source.snapshots().list();
+        return all.isEmpty() ? null : all.get(0);
+    }
+
+    /** What is before the replica's newest snapshot is not archived. */
+    private LogUploader continueBehindSnapshot(Configuration configuration) throws IOException {
+        SnapshotInfo newest = newestSnapshot();
+        if (newest == null) {
+            throw new IOException("the log begins at index " + source.firstIndex()
+                    + ", and there is no snapshot of what was before; take one with 'ha-admin snapshot'");
+        }
+        history.archivedTo(newest.position().index());
+        upkeep.needSnapshot(history.archivedTo());
+        return newUploader(configuration);
+    }
+
+    private LogUploader passGap(Configuration configuration, long archived) throws IOException {
+        LogUploader next = continueBehindSnapshot(configuration);
+        if (archived > 0) {
+            String failure = trouble.failure();
+            group.teller()
+                    .tell(
+                            ArchiveStep.GAP,
+                            archived,
+                            "the log was shortened before the entries from " + (archived + 1) + " on were archived"
+                                    + (failure.isEmpty() ? "" : " (" + failure + ")")
+                                    + ". States between index " + archived + " and " + next.archivedTo()
+                                    + " cannot be restored; the archive continues with a snapshot");
+        }
+        return next;
+    }
+
+    /** Whether the node that this one replaces, or another one, uploads again. Looks from time to time. */
+    boolean isReplaced() throws IOException {
+        if (!replaces || history.sinceLookNanos(group.environment().nanoTime()) < Watching.LOOK_NANOS) {
+            return false;
+        }
+        boolean any = false;
+        for (Stored log : history.logsSince(archivedAtLook)) {
+            any |= !own.contains(log.name().id());
+        }
+        archivedAtLook = history.archivedTo();
+        own.clear();
+        return any;
+    }
+
+    private void tell(ArchiveStep step, String detail) {
+        group.teller().tell(step, history.archivedTo(), detail);
+    }
+}
