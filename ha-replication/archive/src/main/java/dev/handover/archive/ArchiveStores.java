@@ -1,6 +1,6 @@
 package dev.handover.archive;
 
-import dev.handover.archive.internal.store.WatchedStore;
+import dev.handover.archive.internal.store.TimeLimitedStore;
 import dev.handover.internal.Environment;
 import dev.handover.io.internal.FileSystemRules;
 import java.io.IOException;
@@ -46,13 +46,13 @@ public final class ArchiveStores {
     }
 
     /** Returns a store for reading an archive, with a time limit for its operations. Its threads end on their own. */
-    static WatchedStore watched(ArchiveStore store) {
-        if (store instanceof WatchedStore watched) {
-            return watched;
+    static TimeLimitedStore timeLimited(ArchiveStore store) {
+        if (store instanceof TimeLimitedStore limited) {
+            return limited;
         }
         Environment environment =
                 store instanceof FileArchiveStore files ? files.environment() : Environment.ofHolder(store);
-        return new WatchedStore(environment, store, "handover-archive");
+        return new TimeLimitedStore(environment, store, "handover-archive");
     }
 
     private static Path path(String location, String rest) {

@@ -1,14 +1,14 @@
 package dev.handover.archive;
 
+import dev.handover.GroupId;
 import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveManifest;
 import dev.handover.archive.internal.format.ArchiveName;
+import dev.handover.archive.internal.format.ArchiveName.Kind;
 import dev.handover.archive.internal.format.EntryReader;
 import dev.handover.archive.internal.format.ObjectReader;
-import dev.handover.archive.internal.store.WatchedStore;
-import dev.handover.GroupId;
-import dev.handover.archive.internal.format.ArchiveHistory.Stored;
-import dev.handover.archive.internal.format.ArchiveName.Kind;
+import dev.handover.archive.internal.store.TimeLimitedStore;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.protocol.LogEntry;
@@ -87,7 +87,7 @@ public final class ArchiveVerification {
     private long bytes;
     private long undecrypted;
 
-    private ArchiveVerification(WatchedStore store, ArchiveKeys keys, Consumer<RestoreProgress> progress) {
+    private ArchiveVerification(TimeLimitedStore store, ArchiveKeys keys, Consumer<RestoreProgress> progress) {
         this.store = store;
         this.keys = keys;
         this.tried = new VerificationKeys(keys);
@@ -102,7 +102,7 @@ public final class ArchiveVerification {
      */
     public static Report verify(ArchiveStore store, ArchiveKeys keys, GroupId group, Consumer<RestoreProgress> progress)
             throws IOException {
-        return new ArchiveVerification(ArchiveStores.watched(store), keys, progress).verify(group);
+        return new ArchiveVerification(ArchiveStores.timeLimited(store), keys, progress).verify(group);
     }
 
     private Report verify(GroupId group) throws IOException {

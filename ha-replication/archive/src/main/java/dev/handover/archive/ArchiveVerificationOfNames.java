@@ -1,15 +1,15 @@
 package dev.handover.archive;
 
-import dev.handover.archive.internal.format.ArchiveHistory;
-import dev.handover.archive.internal.format.ArchiveManifest;
-import dev.handover.archive.internal.format.ArchiveName;
-import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.GroupId;
-import dev.handover.archive.internal.format.ArchiveHistory.Stored;
-import dev.handover.archive.internal.format.ArchiveManifest.Gap;
-import dev.handover.archive.internal.format.ArchiveName.Kind;
 import dev.handover.archive.ArchiveVerification.Finding;
 import dev.handover.archive.ArchiveVerification.Problem;
+import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
+import dev.handover.archive.internal.format.ArchiveManifest;
+import dev.handover.archive.internal.format.ArchiveManifest.Gap;
+import dev.handover.archive.internal.format.ArchiveName;
+import dev.handover.archive.internal.format.ArchiveName.Kind;
+import dev.handover.archive.internal.format.ObjectReader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;

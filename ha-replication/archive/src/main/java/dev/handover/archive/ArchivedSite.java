@@ -1,9 +1,9 @@
 package dev.handover.archive;
 
 import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveManifest;
 import dev.handover.archive.internal.format.ObjectReader;
-import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;

@@ -1,10 +1,10 @@
 package dev.handover.archive;
 
-import dev.handover.archive.internal.store.WatchedStore;
-import dev.handover.archive.internal.upload.ArchiveResources;
-import dev.handover.archive.internal.upload.GroupArchiver;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.archive.internal.store.TimeLimitedStore;
+import dev.handover.archive.internal.upload.ArchiveResources;
+import dev.handover.archive.internal.upload.GroupArchiver;
 import dev.handover.event.HaEvent;
 import dev.handover.internal.Environment;
 import dev.handover.internal.ManagedThread;
@@ -36,7 +36,9 @@ import org.slf4j.Logger;
 public final class Archiver implements AutoCloseable {
     private static final Logger LOG = Loggers.of(Archiver.class);
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** The tick after {@link #QUIET_NANOS} without anything to archive. Entries that are to be uploaded end it early. */
+    /**
+     * The tick after {@link #QUIET_NANOS} without anything to archive. Entries that are to be uploaded end it early.
+     */
     private static final long QUIET_TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -47,14 +49,14 @@ public final class Archiver implements AutoCloseable {
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** A group and its schedule. */
-    private static final class Tended {
+    private static final class ScheduledGroup {
         final GroupArchiver group;
         final AtomicBoolean stepping = new AtomicBoolean();
         final AtomicBoolean keeping = new AtomicBoolean();
         volatile long nextNanos;
         volatile boolean removed;
 
-        Tended(GroupArchiver group, long nowNanos) {
+        ScheduledGroup(GroupArchiver group, long nowNanos) {
             this.group = group;
             nextNanos = nowNanos;
         }
@@ -62,10 +64,10 @@ public final class Archiver implements AutoCloseable {
 
     private final Environment environment;
     private final ArchiveSettings settings;
-    private final WatchedStore store;
+    private final TimeLimitedStore store;
     private final Consumer<HaEvent> events;
     private final ArchiveResources resources;
-    private final Map<GroupId, Tended> groups = new ConcurrentHashMap<>();
+    private final Map<GroupId, ScheduledGroup> groups = new ConcurrentHashMap<>();
     private final ExecutorService uploaders;
     private final ExecutorService keeper;
     private final ManagedThread clock;
@@ -89,7 +91,7 @@ public final class Archiver implements AutoCloseable {
         this.events = events;
         ArchiveStore given = settings.store();
         String name = "handover-" + node + "-archive";
-        store = new WatchedStore(
+        store = new TimeLimitedStore(
                 environment, given instanceof FileArchiveStore files ? files.rememberedIn(data) : given, name);
         resources = new ArchiveResources(environment, this::wake);
         uploaders = environment.newPool(name, UPLOADERS, THREAD_IDLE);
@@ -107,7 +109,7 @@ public final class Archiver implements AutoCloseable {
     /** Starts to archive a group. */
     public void add(ArchiveSource source) {
         GroupArchiver group = new GroupArchiver(source, settings, store, events, resources);
-        groups.put(source.group(), new Tended(group, environment.nanoTime()));
+        groups.put(source.group(), new ScheduledGroup(group, environment.nanoTime()));
         wake();
     }
 
@@ -133,16 +135,16 @@ public final class Archiver implements AutoCloseable {
 
     /** Stops archiving a group. A read of its entries may continue for a moment. */
     public void remove(GroupId group) {
-        Tended tended = groups.remove(group);
-        if (tended != null) {
-            tended.removed = true;
-            tended.group.end();
+        ScheduledGroup scheduled = groups.remove(group);
+        if (scheduled != null) {
+            scheduled.removed = true;
+            scheduled.group.end();
         }
     }
 
     /** Returns the state of a group's archive; empty if the group was not added. */
     public Optional<ArchiveStatus> status(GroupId group) {
-        return Optional.ofNullable(groups.get(group)).map(tended -> tended.group.status());
+        return Optional.ofNullable(groups.get(group)).map(scheduled -> scheduled.group.status());
     }
 
     /**
@@ -150,8 +152,8 @@ public final class Archiver implements AutoCloseable {
      * its log. Returns a value above all entries if there is none.
      */
     public long neededFrom(GroupId group) {
-        Tended tended = groups.get(group);
-        return tended == null ? Long.MAX_VALUE : tended.group.neededFrom();
+        ScheduledGroup scheduled = groups.get(group);
+        return scheduled == null ? Long.MAX_VALUE : scheduled.group.neededFrom();
     }
 
     private void wake() {
@@ -171,10 +173,10 @@ public final class Archiver implements AutoCloseable {
             trimmedNanos = now;
         }
         try {
-            for (Tended tended : groups.values()) {
-                tended.group.waitsFor(silence);
-                look(tended, now);
-                if (!tended.group.isQuiet()) {
+            for (ScheduledGroup scheduled : groups.values()) {
+                scheduled.group.waitsFor(silence);
+                look(scheduled, now);
+                if (!scheduled.group.isQuiet()) {
                     busyNanos = now;
                 }
             }
@@ -184,43 +186,43 @@ public final class Archiver implements AutoCloseable {
         return now - busyNanos < QUIET_NANOS ? TICK_NANOS : QUIET_TICK_NANOS;
     }
 
-    private void look(Tended tended, long now) {
-        GroupArchiver group = tended.group;
+    private void look(ScheduledGroup scheduled, long now) {
+        GroupArchiver group = scheduled.group;
         group.checkLag(now);
         long wait = group.isIdle() && group.isFinished()
                 ? IDLE_NANOS
                 : 0; // an idle group has work only after a change of the configuration
-        if (now - tended.nextNanos >= wait && tended.stepping.compareAndSet(false, true)) {
-            uploaders.execute(() -> step(tended));
+        if (now - scheduled.nextNanos >= wait && scheduled.stepping.compareAndSet(false, true)) {
+            uploaders.execute(() -> step(scheduled));
         }
-        if (group.upkeep().isDue(now, groups.size()) && tended.keeping.compareAndSet(false, true)) {
+        if (group.maintenance().isDue(now, groups.size()) && scheduled.keeping.compareAndSet(false, true)) {
             keeper.execute(() -> {
                 try {
-                    if (!tended.removed) {
-                        group.upkeep().runDue();
+                    if (!scheduled.removed) {
+                        group.maintenance().runDue();
                     }
                 } finally {
-                    tended.keeping.set(false);
+                    scheduled.keeping.set(false);
                 }
             });
         }
     }
 
-    private void step(Tended tended) {
+    private void step(ScheduledGroup scheduled) {
         long next = 0;
         try {
-            while (next == 0 && !tended.removed && !closed.get()) {
-                next = tended.group.step();
+            while (next == 0 && !scheduled.removed && !closed.get()) {
+                next = scheduled.group.step();
             }
         } catch (Error e) {
             LOG.error(
                     "archiving {} failed; it is tried again",
-                    tended.group.status().group(),
+                    scheduled.group.status().group(),
                     e);
             next = TimeUnit.SECONDS.toNanos(10);
         } finally {
-            tended.nextNanos = environment.nanoTime() + next;
-            tended.stepping.set(false);
+            scheduled.nextNanos = environment.nanoTime() + next;
+            scheduled.stepping.set(false);
         }
     }
 
@@ -230,11 +232,11 @@ public final class Archiver implements AutoCloseable {
      * the previous call, this one does not wait.
      */
     public void finish(Collection<GroupId> last, Duration time) {
-        List<Tended> left = new ArrayList<>();
+        List<ScheduledGroup> left = new ArrayList<>();
         for (GroupId group : last) {
-            Tended tended = groups.get(group);
-            if (tended != null && tended.group.finish()) {
-                left.add(tended);
+            ScheduledGroup scheduled = groups.get(group);
+            if (scheduled != null && scheduled.group.finish()) {
+                left.add(scheduled);
             }
         }
         wake();

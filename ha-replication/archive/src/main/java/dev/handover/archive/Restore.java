@@ -1,12 +1,12 @@
 package dev.handover.archive;
 
-import dev.handover.archive.internal.format.ArchiveHistory;
-import dev.handover.archive.internal.format.ObjectReader;
-import dev.handover.archive.internal.maintenance.KeyTrial;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
+import dev.handover.archive.internal.format.ObjectReader;
+import dev.handover.archive.internal.maintenance.KeyCheck;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.replication.recovery.FirstEpoch;
 import dev.handover.replication.recovery.NewHistory;
@@ -62,7 +62,7 @@ public final class Restore {
      * @param store is not closed by this class
      */
     public static Restore from(ArchiveStore store, GroupId group) {
-        return new Restore(ArchiveStores.watched(store), group);
+        return new Restore(ArchiveStores.timeLimited(store), group);
     }
 
     /** Sets the keys of an encrypted archive. */
@@ -160,7 +160,7 @@ public final class Restore {
                 keys,
                 group,
                 next.configuration().map(Configuration::lineage).orElse(null));
-        List<String> wrong = objects.retries().call(() -> KeyTrial.wrong(store, keys.ring(), group, histories));
+        List<String> wrong = objects.retries().call(() -> KeyCheck.wrong(store, keys.ring(), group, histories));
         if (!wrong.isEmpty()) {
             throw new RestoreRefusedException("the key '" + String.join("', '", wrong)
                     + "' is another one than the archive of group " + group + " was encrypted with under this name");

@@ -1,8 +1,8 @@
 package dev.handover.archive;
 
 import dev.handover.archive.internal.format.ArchiveHeader;
-import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
+import dev.handover.archive.internal.format.ObjectReader;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;

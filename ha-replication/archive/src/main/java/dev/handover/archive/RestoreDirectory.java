@@ -1,7 +1,7 @@
 package dev.handover.archive;
 
-import dev.handover.archive.internal.store.ForeignFiles;
 import dev.handover.GroupId;
+import dev.handover.archive.internal.store.ForeignFiles;
 import dev.handover.io.ProcessLock;
 import dev.handover.io.internal.FileSystemRules;
 import dev.handover.replication.storage.OfflineLog;

@@ -1,9 +1,9 @@
 package dev.handover.archive;
 
 import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveName;
 import dev.handover.archive.internal.format.EntryReader;
-import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.protocol.LogEntry;
 import java.io.Closeable;

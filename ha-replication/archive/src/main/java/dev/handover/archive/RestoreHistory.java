@@ -1,12 +1,12 @@
 package dev.handover.archive;
 
+import dev.handover.Configuration;
+import dev.handover.GroupId;
 import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveName;
 import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectReader;
-import dev.handover.Configuration;
-import dev.handover.GroupId;
-import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.internal.Environment;
@@ -80,7 +80,7 @@ public record RestoreHistory(
 
     /** Lists the groups in an archive. */
     public static List<GroupId> groups(ArchiveStore archive) throws IOException {
-        ArchiveStore store = ArchiveStores.watched(archive);
+        ArchiveStore store = ArchiveStores.timeLimited(archive);
         List<GroupId> groups = new ArrayList<>();
         String after = "";
         while (true) {
@@ -124,7 +124,7 @@ public record RestoreHistory(
     public static List<RestoreHistory> list(
             ArchiveStore archive, ArchiveKeys keys, GroupId group, @Nullable ConfigurationStore live)
             throws IOException {
-        ArchiveStore store = ArchiveStores.watched(archive);
+        ArchiveStore store = ArchiveStores.timeLimited(archive);
         UUID present = live == null ? null : present(live, group);
         List<RestoreHistory> all = new ArrayList<>();
         for (ArchiveHistory history : RestoreChoice.list(store, keys, group, present)) {

@@ -1,11 +1,11 @@
 package dev.handover.archive;
 
-import dev.handover.archive.internal.format.ArchiveHistory;
-import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
+import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
+import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.storage.SegmentedLog;

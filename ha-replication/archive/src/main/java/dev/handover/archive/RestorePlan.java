@@ -1,10 +1,10 @@
 package dev.handover.archive;
 
-import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
+import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.SpareSetting;
 import dev.handover.replication.recovery.CommittedPosition;

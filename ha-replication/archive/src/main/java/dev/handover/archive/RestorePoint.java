@@ -1,7 +1,7 @@
 package dev.handover.archive;
 
-import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.GroupId;
+import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Range;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.replication.protocol.LogEntry;

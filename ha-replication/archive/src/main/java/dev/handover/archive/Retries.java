@@ -1,6 +1,6 @@
 package dev.handover.archive;
 
-import dev.handover.archive.internal.store.SilentStoreException;
+import dev.handover.archive.internal.store.StoreTimeoutException;
 import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import java.io.IOException;
@@ -45,7 +45,7 @@ final class Retries {
     /** Waits before another attempt, or throws the failure after the last one. */
     void pauseAfter(int failures, IOException failure) throws IOException {
         if (failures >= ATTEMPTS
-                || failure instanceof SilentStoreException
+                || failure instanceof StoreTimeoutException
                 || failure instanceof AccessDeniedException) {
             throw failure;
         }

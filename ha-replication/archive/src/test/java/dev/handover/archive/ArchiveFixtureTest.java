@@ -1,17 +1,17 @@
 package dev.handover.archive;
 
+import static dev.handover.archive.FakeSource.GROUP;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveHistory.Range;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveManifest;
 import dev.handover.archive.internal.format.EntryReader;
 import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.archive.internal.upload.ArchiveResources;
 import dev.handover.archive.internal.upload.GroupArchiver;
-import static dev.handover.archive.FakeSource.GROUP;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.handover.archive.internal.format.ArchiveHistory.Range;
-import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.LogEntry;
 import java.io.IOException;
@@ -46,7 +46,7 @@ class ArchiveFixtureTest {
             archiver.step();
             archiver.hurry();
             archiver.step();
-            archiver.upkeep().run();
+            archiver.maintenance().run();
         }
     }
 

@@ -1,14 +1,14 @@
 package dev.handover.archive;
 
-import dev.handover.archive.internal.format.ArchiveName;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.archive.internal.format.ArchiveHistory.Stored;
-import dev.handover.archive.internal.format.ArchiveManifest.Gap;
-import dev.handover.archive.internal.format.ArchiveName.Kind;
 import dev.handover.archive.ArchiveVerification.Finding;
 import dev.handover.archive.ArchiveVerification.Problem;
 import dev.handover.archive.ArchiveVerification.Report;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
+import dev.handover.archive.internal.format.ArchiveManifest.Gap;
+import dev.handover.archive.internal.format.ArchiveName;
+import dev.handover.archive.internal.format.ArchiveName.Kind;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Base64;

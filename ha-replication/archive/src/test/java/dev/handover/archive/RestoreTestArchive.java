@@ -1,16 +1,16 @@
 package dev.handover.archive;
 
+import dev.handover.Await;
+import dev.handover.GroupId;
+import dev.handover.NodeId;
 import dev.handover.archive.internal.format.ArchiveAge;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveManifest;
+import dev.handover.archive.internal.format.ArchiveManifest.Gap;
 import dev.handover.archive.internal.format.ArchiveName;
 import dev.handover.archive.internal.format.EntryWriter;
 import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectWriter;
-import dev.handover.Await;
-import dev.handover.GroupId;
-import dev.handover.NodeId;
-import dev.handover.archive.internal.format.ArchiveHistory.Stored;
-import dev.handover.archive.internal.format.ArchiveManifest.Gap;
 import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.SnapshotPosition;

@@ -1,9 +1,5 @@
 package dev.handover.archive;
 
-import dev.handover.archive.internal.format.ArchiveHistory;
-import dev.handover.archive.internal.format.EntryReader;
-import dev.handover.archive.internal.format.KeyRing;
-import dev.handover.archive.internal.format.ObjectReader;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,8 +8,12 @@ import dev.handover.GroupId;
 import dev.handover.HandoverException;
 import dev.handover.NodeId;
 import dev.handover.Tier;
+import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Range;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
+import dev.handover.archive.internal.format.EntryReader;
+import dev.handover.archive.internal.format.KeyRing;
+import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.ArchiveStep;
 import dev.handover.replication.Command;

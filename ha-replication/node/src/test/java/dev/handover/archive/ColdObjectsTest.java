@@ -1,15 +1,15 @@
 package dev.handover.archive;
 
-import dev.handover.archive.internal.format.ArchiveHistory;
-import dev.handover.archive.internal.upload.ArchiveResources;
-import dev.handover.archive.internal.upload.GroupArchiver;
 import static dev.handover.archive.FakeSource.GROUP;
 import static dev.handover.archive.FakeSource.LINEAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
+import dev.handover.archive.internal.upload.ArchiveResources;
+import dev.handover.archive.internal.upload.GroupArchiver;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;
 import dev.handover.replication.InMemoryConfigurationStore;
@@ -52,7 +52,7 @@ class ColdObjectsTest {
             archiver.hurry();
             archiver.step();
         }
-        archiver.upkeep().run();
+        archiver.maintenance().run();
     }
 
     private List<Stored> logs() throws IOException {
@@ -73,14 +73,14 @@ class ColdObjectsTest {
         assertThat(logs()).as("those that are cold, and the others merged").hasSize(11);
         for (int i = 0; i < 5; i++) {
             clock.addAndGet(TimeUnit.MINUTES.toNanos(1));
-            restarted.upkeep().runDue();
+            restarted.maintenance().runDue();
         }
         assertThat(restarted.status().problem())
                 .contains("cannot be read", "a restore may need", "storage class GLACIER");
         store.cold.clear();
         for (int i = 0; i < 5; i++) {
             clock.addAndGet(TimeUnit.MINUTES.toNanos(1));
-            restarted.upkeep().runDue();
+            restarted.maintenance().runDue();
         }
         assertThat(restarted.status().problem()).isEmpty();
     }

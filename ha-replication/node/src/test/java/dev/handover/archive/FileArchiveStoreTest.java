@@ -1,11 +1,11 @@
 package dev.handover.archive;
 
-import dev.handover.archive.internal.store.BlockedException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.handover.Tier;
+import dev.handover.archive.internal.store.BlockedException;
 import dev.handover.harness.Program;
 import dev.handover.testkit.ArchiveStoreCheck;
 import java.io.ByteArrayInputStream;

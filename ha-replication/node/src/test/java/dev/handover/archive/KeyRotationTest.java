@@ -1,12 +1,5 @@
 package dev.handover.archive;
 
-import dev.handover.archive.internal.format.ArchiveHistory;
-import dev.handover.archive.internal.format.ArchiveName;
-import dev.handover.archive.internal.format.KeyRing;
-import dev.handover.archive.internal.format.ObjectReader;
-import dev.handover.archive.internal.maintenance.KeyRenewal;
-import dev.handover.archive.internal.upload.ArchiveResources;
-import dev.handover.archive.internal.upload.GroupArchiver;
 import static dev.handover.archive.FakeSource.GROUP;
 import static dev.handover.archive.FakeSource.LINEAGE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveName;
+import dev.handover.archive.internal.format.KeyRing;
+import dev.handover.archive.internal.format.ObjectReader;
+import dev.handover.archive.internal.maintenance.KeyRotation;
+import dev.handover.archive.internal.upload.ArchiveResources;
+import dev.handover.archive.internal.upload.GroupArchiver;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;
 import dev.handover.replication.InMemoryConfigurationStore;
@@ -47,7 +47,7 @@ class KeyRotationTest {
     private final MemoryStore store = new MemoryStore();
     private final FakeSource source = new FakeSource("a");
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    private final Logger logger = (Logger) LoggerFactory.getLogger(KeyRenewal.class);
+    private final Logger logger = (Logger) LoggerFactory.getLogger(KeyRotation.class);
 
     private static String key(String name, int first) {
         byte[] bytes = new byte[32];
@@ -79,7 +79,7 @@ class KeyRotationTest {
             archiver.step();
             archiver.hurry();
             archiver.step();
-            archiver.upkeep().run();
+            archiver.maintenance().run();
             assertThat(archiver.status().problem()).isEmpty();
         }
     }

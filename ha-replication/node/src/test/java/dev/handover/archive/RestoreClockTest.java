@@ -1,14 +1,14 @@
 package dev.handover.archive;
 
-import dev.handover.archive.internal.format.EntryWriter;
-import dev.handover.archive.internal.format.KeyRing;
-import dev.handover.archive.internal.format.ObjectWriter;
 import static dev.handover.archive.FakeSource.GROUP;
 import static dev.handover.archive.FakeSource.LINEAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.NodeId;
+import dev.handover.archive.internal.format.EntryWriter;
+import dev.handover.archive.internal.format.KeyRing;
+import dev.handover.archive.internal.format.ObjectWriter;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;
 import dev.handover.replication.InMemoryConfigurationStore;

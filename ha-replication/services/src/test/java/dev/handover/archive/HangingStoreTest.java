@@ -1,6 +1,5 @@
 package dev.handover.archive;
 
-import dev.handover.archive.internal.store.WatchedStore;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +11,7 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Tier;
+import dev.handover.archive.internal.store.TimeLimitedStore;
 import dev.handover.archive.rehearsal.Rehearsal;
 import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
@@ -115,23 +115,23 @@ class HangingStoreTest {
 
     @Test
     void shouldGiveUpWhatMakesNoProgress() throws Exception {
-        WatchedStore watched = new WatchedStore(Environment.SYSTEM, new Hanging(), "test", 50_000_000);
-        assertThat(watched.putIfAbsent("a", new ByteArrayInputStream(new byte[9])))
+        TimeLimitedStore limited = new TimeLimitedStore(Environment.SYSTEM, new Hanging(), "test", 50_000_000);
+        assertThat(limited.putIfAbsent("a", new ByteArrayInputStream(new byte[9])))
                 .isTrue();
         hangs = true;
         ByteArrayInputStream content = new ByteArrayInputStream(new byte[9]);
-        assertThatThrownBy(() -> watched.putIfAbsent("b", content))
+        assertThatThrownBy(() -> limited.putIfAbsent("b", content))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("storing b made no progress")
                 .hasMessageContaining("file:/mnt/backup does not answer");
-        assertThat(watched.silence()).contains("file:/mnt/backup", "storing b");
+        assertThat(limited.silence()).contains("file:/mnt/backup", "storing b");
         for (int i = 0; i < 20; i++) {
-            assertThatThrownBy(() -> watched.list("", "")).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> limited.list("", "")).isInstanceOf(IOException.class);
         }
         assertThat(threads()).as("threads that are left behind").isLessThan(10);
         back.countDown();
-        watched.end();
-        assertThat(watched.awaitEnd(SECONDS.toNanos(30))).isTrue();
+        limited.end();
+        assertThat(limited.awaitEnd(SECONDS.toNanos(30))).isTrue();
         assertThat(content.available())
                 .as("what nobody waits for is not stored")
                 .isEqualTo(9);

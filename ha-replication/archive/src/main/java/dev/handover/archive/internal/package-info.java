@@ -1,5 +1,6 @@
 /**
- * Internal: the machinery of the archive. No release promises this package or those below it. Each part imports only parts that come before it, so read them in this order:
+ * Internal: the machinery of the archive. No release promises this package or those below it. Each part imports only
+ * parts that come before it, so read them in this order:
  *
  * <ol>
  *   <li>{@code store}: time limits for a store's operations, and the files of an archive in a directory

@@ -1,8 +1,8 @@
 package dev.handover.archive.internal.format;
 
+import dev.handover.GroupId;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.DamagedObjectException;
-import dev.handover.GroupId;
 import dev.handover.archive.internal.format.ArchiveName.Kind;
 import dev.handover.replication.protocol.SnapshotPosition;
 import java.io.IOException;
@@ -359,8 +359,7 @@ public final class ArchiveHistory {
     /**
      * Returns the missing entries that prevent the restore of later ones; null if the end of the log can be restored.
      */
-    public @Nullable
-    Range hole() {
+    public @Nullable Range hole() {
         List<Range> ranges = ranges();
         Range last = ranges.isEmpty() ? null : ranges.get(ranges.size() - 1);
         Map.Entry<Long, Range> behind = last == null ? null : covered().higherEntry(last.to + 1);

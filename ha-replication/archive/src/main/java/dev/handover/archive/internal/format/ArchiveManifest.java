@@ -1,7 +1,7 @@
 package dev.handover.archive.internal.format;
 
-import dev.handover.archive.internal.format.ArchiveAge.Mark;
 import dev.handover.archive.ArchiveStore.Item;
+import dev.handover.archive.internal.format.ArchiveAge.Mark;
 import dev.handover.archive.internal.format.OtherHistory.End;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -56,20 +56,20 @@ public final class ArchiveMemory {
         return used.get();
     }
 
-    /** Returns an array of {@link Sealing#MOST} bytes with undefined content. */
+    /** Returns an array of {@link BlockCodec#MOST} bytes with undefined content. */
     byte[] take() {
         @Nullable byte[] block;
         synchronized (free) {
             block = free.poll();
             idle = Math.min(idle, free.size());
         }
-        return block != null ? block : new byte[Sealing.MOST];
+        return block != null ? block : new byte[BlockCodec.MOST];
     }
 
     /** Takes back an array that is no longer used. */
     void give(byte[] block) {
         synchronized (free) {
-            if ((free.size() + 1L) * Sealing.MOST <= limit) {
+            if ((free.size() + 1L) * BlockCodec.MOST <= limit) {
                 free.push(block);
             }
         }

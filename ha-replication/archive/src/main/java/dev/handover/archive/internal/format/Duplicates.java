@@ -68,7 +68,7 @@ public final class Duplicates {
             try (ObjectReader in = new ObjectReader(name, store.get(name.toString()), KeyRing.NONE)) {
                 candidates.add(new Candidate(object, in.header().generation()));
             } catch (DamagedObjectException | NoSuchFileException | AccessDeniedException e) {
-                LOG.debug("{} is not compared with its duplicates; the inspection reports it", name, e);
+                LOG.debug("{} is not compared with its duplicates; the scrubber reports it", name, e);
             }
         }
         return candidates;

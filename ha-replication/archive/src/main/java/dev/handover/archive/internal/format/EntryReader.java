@@ -36,8 +36,7 @@ public final class EntryReader implements Closeable {
      *
      * @throws DamagedObjectException if the object does not verify, or has other entries than its header says
      */
-    public @Nullable
-    LogEntry next() throws IOException {
+    public @Nullable LogEntry next() throws IOException {
         int flags = byteOrEnd();
         if (flags < 0) {
             if (next != header.last() + 1) {

@@ -123,8 +123,8 @@ public final class EntryWriter {
 
     /** Doubles the first block while it is small; otherwise begins the next block. */
     private void makeRoom() {
-        if (bytes.length < Sealing.MOST) {
-            byte[] longer = 2 * bytes.length < Sealing.MOST ? new byte[2 * bytes.length] : memory.take();
+        if (bytes.length < BlockCodec.MOST) {
+            byte[] longer = 2 * bytes.length < BlockCodec.MOST ? new byte[2 * bytes.length] : memory.take();
             System.arraycopy(bytes, 0, longer, 0, at);
             bytes = longer;
         } else {
@@ -187,7 +187,7 @@ public final class EntryWriter {
     public void release() {
         blocks.forEach(block -> memory.give(block.bytes));
         blocks.clear();
-        if (bytes.length == Sealing.MOST) {
+        if (bytes.length == BlockCodec.MOST) {
             memory.give(bytes);
         }
         bytes = new byte[0];

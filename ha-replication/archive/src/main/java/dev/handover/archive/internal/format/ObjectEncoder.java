@@ -12,7 +12,7 @@ final class ObjectEncoder extends InputStream {
     private static final byte[] NO_BYTES = {};
 
     private final ObjectContent content;
-    private final Sealing sealing;
+    private final BlockCodec codec;
     private final boolean encrypts;
     private final CompressionBudget budget;
     private @Nullable Deflater deflater;
@@ -36,7 +36,7 @@ final class ObjectEncoder extends InputStream {
         this.content = content;
         String keyId = header.header().keyId();
         encrypts = !keyId.isEmpty();
-        sealing = new Sealing(header.checksum(), encrypts ? keys.derive(keyId, header.bytes()) : null);
+        codec = new BlockCodec(header.checksum(), encrypts ? keys.derive(keyId, header.bytes()) : null);
         stored = ByteBuffer.wrap(header.bytes());
     }
 
@@ -84,17 +84,17 @@ final class ObjectEncoder extends InputStream {
     }
 
     private void block(byte[] bytes, int length) throws IOException {
-        int flags = ended ? Sealing.LAST : 0;
+        int flags = ended ? BlockCodec.LAST : 0;
         byte[] now = bytes;
         int count = budget.isLeft() ? deflate(bytes, length) : length;
         if (count < length) {
-            flags |= Sealing.DEFLATED;
+            flags |= BlockCodec.DEFLATED;
             now = deflated;
         }
-        int word = flags | (count + sealing.overhead());
+        int word = flags | (count + codec.overhead());
         if (encrypts) {
             try {
-                now = sealing.seal(number, word, now, count);
+                now = codec.seal(number, word, now, count);
             } catch (GeneralSecurityException e) {
                 throw new IOException("an object for the archive could not be encrypted: " + e, e);
             }
@@ -102,7 +102,7 @@ final class ObjectEncoder extends InputStream {
         }
         before.clear().putInt(word).flip();
         stored = ByteBuffer.wrap(now, 0, count);
-        after.clear().putInt(sealing.checksum(number, word, now, count)).flip();
+        after.clear().putInt(codec.checksum(number, word, now, count)).flip();
     }
 
     /** Compresses a block and returns its new length; the old one if compression does not make it shorter. */
@@ -112,7 +112,7 @@ final class ObjectEncoder extends InputStream {
         if (used == null) {
             used = new Deflater(Deflater.BEST_SPEED);
             deflater = used;
-            deflated = new byte[Sealing.MOST];
+            deflated = new byte[BlockCodec.MOST];
         }
         used.reset();
         used.setInput(bytes, 0, length);

@@ -19,7 +19,7 @@ public final class ObjectReader extends InputStream {
     private final ArchiveHeader.Encoded header;
     private final KeyRing keys;
     private final Inflater inflater = new Inflater();
-    private Sealing sealing;
+    private BlockCodec codec;
     private ByteBuffer ready = ByteBuffer.allocate(0);
     private long number;
     private long position;
@@ -49,7 +49,7 @@ public final class ObjectReader extends InputStream {
             throw e;
         }
         position = header.bytes().length;
-        sealing = new Sealing(header.checksum(), null);
+        codec = new BlockCodec(header.checksum(), null);
     }
 
     private ArchiveHeader.Encoded readHeader(ArchiveName expected) throws IOException {
@@ -125,17 +125,17 @@ public final class ObjectReader extends InputStream {
             if (!keys.has(keyId)) {
                 throw new IOException(keys.missing(name, keyId));
             }
-            sealing = new Sealing(header.checksum(), keys.derive(keyId, header.bytes()));
+            codec = new BlockCodec(header.checksum(), keys.derive(keyId, header.bytes()));
         }
         long begin = position;
         int word = ByteBuffer.wrap(fully(Integer.BYTES)).getInt();
-        int length = word & Sealing.LENGTH;
-        if (length > Sealing.MOST + Sealing.TAG) {
+        int length = word & BlockCodec.LENGTH;
+        if (length > BlockCodec.MOST + BlockCodec.TAG) {
             throw damaged(begin, "its length does not verify");
         }
         byte[] content = fully(length);
         int checksum = ByteBuffer.wrap(fully(Integer.BYTES)).getInt();
-        if (checksum != sealing.checksum(number, word, content, length)) {
+        if (checksum != codec.checksum(number, word, content, length)) {
             throw damaged(begin, "it does not verify");
         }
         if (wanted) {
@@ -144,7 +144,7 @@ public final class ObjectReader extends InputStream {
             keyProblem = tryKey(keyId, word, content);
         }
         number++;
-        if ((word & Sealing.LAST) != 0) {
+        if ((word & BlockCodec.LAST) != 0) {
             if (new Connection().read() >= 0) {
                 throw DamagedObjects.exception(name, "something follows its last block, from byte " + position + " on");
             }
@@ -157,7 +157,8 @@ public final class ObjectReader extends InputStream {
             return name + " is encrypted with the key '" + keyId + "', which this node does not have";
         }
         try {
-            new Sealing(header.checksum(), keys.derive(keyId, header.bytes())).open(0, word, content, content.length);
+            new BlockCodec(header.checksum(), keys.derive(keyId, header.bytes()))
+                    .open(0, word, content, content.length);
             return "";
         } catch (GeneralSecurityException e) {
             return name + " is encrypted with another key '" + keyId + "' than this node has";
@@ -168,7 +169,7 @@ public final class ObjectReader extends InputStream {
         byte[] opened = content;
         if (!header().keyId().isEmpty()) {
             try {
-                opened = sealing.open(number, word, content, content.length);
+                opened = codec.open(number, word, content, content.length);
             } catch (GeneralSecurityException e) {
                 throw damaged(
                         begin,
@@ -176,10 +177,10 @@ public final class ObjectReader extends InputStream {
                                 + "' does not decrypt it: either that is another key, or the object was changed on purpose");
             }
         }
-        if ((word & Sealing.DEFLATED) == 0) {
+        if ((word & BlockCodec.DEFLATED) == 0) {
             return ByteBuffer.wrap(opened);
         }
-        byte[] inflated = new byte[Sealing.MOST + 1]; // the inflater needs the extra byte to reach its end
+        byte[] inflated = new byte[BlockCodec.MOST + 1]; // the inflater needs the extra byte to reach its end
         inflater.reset();
         inflater.setInput(opened);
         try {

@@ -1,9 +1,9 @@
 package dev.handover.archive.internal.format;
 
-import dev.handover.archive.ArchiveStore;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveName.Kind;
 import dev.handover.internal.Environment;
@@ -28,7 +28,8 @@ public final class ObjectWriter {
     private final CompressionBudget budget;
 
     /** Creates a writer that compresses everything. */
-    public ObjectWriter(Environment environment, ArchiveStore store, KeyRing keys, GroupId group, UUID lineage, NodeId node) {
+    public ObjectWriter(
+            Environment environment, ArchiveStore store, KeyRing keys, GroupId group, UUID lineage, NodeId node) {
         this(environment, store, keys, group, lineage, node, CompressionBudget.UNLIMITED);
     }
 
@@ -74,7 +75,8 @@ public final class ObjectWriter {
      *
      * @param content the content of a {@link dev.handover.replication.storage.SnapshotSource}
      */
-    public Stored snapshot(SnapshotInfo info, @Nullable Configuration configuration, InputStream content) throws IOException {
+    public Stored snapshot(SnapshotInfo info, @Nullable Configuration configuration, InputStream content)
+            throws IOException {
         SnapshotInfo kept = new SnapshotInfo(
                 info.id(),
                 info.position(),

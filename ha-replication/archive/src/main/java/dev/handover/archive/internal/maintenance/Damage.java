@@ -2,13 +2,13 @@ package dev.handover.archive.internal.maintenance;
 
 import dev.handover.archive.internal.format.ArchiveAge;
 import dev.handover.archive.internal.format.ArchiveHistory;
-import dev.handover.archive.internal.format.ArchiveManifest;
-import dev.handover.archive.internal.format.ArchiveName;
 import dev.handover.archive.internal.format.ArchiveHistory.Range;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
+import dev.handover.archive.internal.format.ArchiveManifest;
 import dev.handover.archive.internal.format.ArchiveManifest.Lost;
+import dev.handover.archive.internal.format.ArchiveName;
 import dev.handover.archive.internal.format.ArchiveName.Kind;
-import dev.handover.archive.internal.maintenance.Inspection.Finding;
+import dev.handover.archive.internal.maintenance.Scrubber.Finding;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

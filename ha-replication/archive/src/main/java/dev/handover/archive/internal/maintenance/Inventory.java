@@ -2,20 +2,20 @@ package dev.handover.archive.internal.maintenance;
 
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
+import dev.handover.archive.ArchiveStore.Item;
 import dev.handover.archive.DamagedObjectException;
 import dev.handover.archive.internal.format.ArchiveAge;
 import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveHistory.Range;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveManifest;
+import dev.handover.archive.internal.format.ArchiveManifest.Gap;
+import dev.handover.archive.internal.format.ArchiveManifest.Lost;
 import dev.handover.archive.internal.format.ArchiveName;
 import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.archive.internal.format.ObjectWriter;
 import dev.handover.archive.internal.format.OtherHistory;
-import dev.handover.archive.internal.format.ArchiveHistory.Range;
-import dev.handover.archive.internal.format.ArchiveHistory.Stored;
-import dev.handover.archive.internal.format.ArchiveManifest.Gap;
-import dev.handover.archive.internal.format.ArchiveManifest.Lost;
-import dev.handover.archive.ArchiveStore.Item;
 import dev.handover.internal.Environment;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -49,7 +49,7 @@ final class Inventory {
             try (ObjectReader object = new ObjectReader(name, store.get(name.toString()), keys)) {
                 return ArchiveManifest.read(object);
             } catch (DamagedObjectException | NoSuchFileException | AccessDeniedException e) {
-                continue; // try an older one; the inspection reports why this one cannot be read
+                continue; // try an older one; the scrubber reports why this one cannot be read
             }
         }
         return null;

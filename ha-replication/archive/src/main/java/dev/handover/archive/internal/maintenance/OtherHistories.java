@@ -1,13 +1,13 @@
 package dev.handover.archive.internal.maintenance;
 
+import dev.handover.GroupId;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.internal.format.ArchiveAge;
 import dev.handover.archive.internal.format.ArchiveHistory;
-import dev.handover.archive.internal.format.ArchiveName;
-import dev.handover.archive.internal.format.OtherHistory;
-import dev.handover.GroupId;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
+import dev.handover.archive.internal.format.ArchiveName;
 import dev.handover.archive.internal.format.ArchiveName.Kind;
+import dev.handover.archive.internal.format.OtherHistory;
 import dev.handover.archive.internal.format.OtherHistory.End;
 import dev.handover.event.HaEvent.ArchiveStep;
 import java.io.IOException;
@@ -46,7 +46,7 @@ final class OtherHistories {
 
     private final ArchiveStore store;
     private final GroupId group;
-    private final Upkeep.Teller teller;
+    private final MaintenanceScheduler.Reporter reporter;
     private final Map<UUID, End> ends = new TreeMap<>();
     /** Time when objects were last seen to be added, for each history that has grown. */
     private final Map<UUID, Long> grownNanos = new HashMap<>();
@@ -59,10 +59,10 @@ final class OtherHistories {
     private volatile long nextNanos;
     private volatile String shared = "";
 
-    OtherHistories(ArchiveStore store, GroupId group, Upkeep.Teller teller, long nowNanos) {
+    OtherHistories(ArchiveStore store, GroupId group, MaintenanceScheduler.Reporter reporter, long nowNanos) {
         this.store = store;
         this.group = group;
-        this.teller = teller;
+        this.reporter = reporter;
         nextNanos = nowNanos;
     }
 
@@ -136,9 +136,9 @@ final class OtherHistories {
         boolean was = !shared.isEmpty();
         shared = !copied.isEmpty() ? copied : grownNanos.isEmpty() ? "" : describe(present);
         if (!was && !shared.isEmpty()) {
-            teller.tell(ArchiveStep.SHARED, archivedTo, shared);
+            reporter.report(ArchiveStep.SHARED, archivedTo, shared);
         } else if (was && shared.isEmpty()) {
-            teller.tell(ArchiveStep.UNSHARED, archivedTo, "no other cluster adds to the group's archive any more");
+            reporter.report(ArchiveStep.UNSHARED, archivedTo, "no other cluster adds to the group's archive any more");
         }
     }
 
@@ -156,7 +156,7 @@ final class OtherHistories {
      * @param age age of the present history
      * @param retentionMillis how long they are kept; {@link Long#MAX_VALUE} if nothing may be deleted now
      */
-    List<OtherHistory> tend(ArchiveHistory present, List<OtherHistory> before, ArchiveAge age, long retentionMillis)
+    List<OtherHistory> maintain(ArchiveHistory present, List<OtherHistory> before, ArchiveAge age, long retentionMillis)
             throws IOException {
         Map<UUID, OtherHistory> known = new HashMap<>();
         before.forEach(one -> known.put(one.lineage(), one));

@@ -1,5 +1,6 @@
 /**
- * Internal: archives snapshots, and checks, repairs, merges and removes objects. {@code Upkeep} decides when, and {@code Tending} does it. No release promises this package.
+ * Internal: archives snapshots, and checks, repairs, merges and removes objects. {@code MaintenanceScheduler} decides
+ * when, and {@code Maintenance} does it. No release promises this package.
  */
 @NullMarked
 package dev.handover.archive.internal.maintenance;

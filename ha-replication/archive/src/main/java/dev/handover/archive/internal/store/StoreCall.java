@@ -124,7 +124,7 @@ final class StoreCall<T> implements Runnable {
                     String reason = what + " made no progress for " + seconds(environment.nanoTime() - movedNanos)
                             + " s: " + store + " does not answer";
                     giveUp(reason);
-                    throw new SilentStoreException(reason);
+                    throw new StoreTimeoutException(reason);
                 }
             } catch (InterruptedException e) {
                 giveUp(what + " was interrupted");
@@ -148,7 +148,7 @@ final class StoreCall<T> implements Runnable {
     }
 
     private long leftNanos() {
-        return movedNanos + (ends ? WatchedStore.LONGEST_END_NANOS : longestNanos) - environment.nanoTime();
+        return movedNanos + (ends ? TimeLimitedStore.LONGEST_END_NANOS : longestNanos) - environment.nanoTime();
     }
 
     /** Interrupts the operation, which can then read no more of its content. The caller receives the reason. */

@@ -1,16 +1,16 @@
 package dev.handover.archive.internal.upload;
 
+import dev.handover.Configuration;
+import dev.handover.ReplicaId;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveSource;
 import dev.handover.archive.ArchiveStatus;
 import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.internal.format.KeyRing;
-import dev.handover.archive.internal.maintenance.Blockade;
-import dev.handover.archive.internal.maintenance.KeyTrial;
-import dev.handover.archive.internal.maintenance.Upkeep;
-import dev.handover.Configuration;
-import dev.handover.ReplicaId;
 import dev.handover.archive.internal.format.ArchiveHistory.Range;
+import dev.handover.archive.internal.format.KeyRing;
+import dev.handover.archive.internal.maintenance.BlockedReporter;
+import dev.handover.archive.internal.maintenance.KeyCheck;
+import dev.handover.archive.internal.maintenance.MaintenanceScheduler;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.ArchiveStep;
 import dev.handover.internal.Environment;
@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * see no progress: the responsible node may not reach the store, or have no archive configured. If two nodes upload,
  * objects overlap, which does no harm.
  *
- * <p>A node either watches ({@link Watching}) or has to upload ({@link Uploading}). What is archived of the group's
- * present history is in {@link HistoryProgress}.
+ * <p>A node either watches ({@link StandbyMonitor}) or has to upload ({@link ActiveUpload}). What is archived of the
+ * group's present history is in {@link HistoryProgress}.
  *
  * <p>{@link #step} is called by one thread at a time, other methods by any thread.
  */
@@ -52,14 +52,14 @@ public final class GroupArchiver {
     private final Environment environment;
     private final ArchiveSource source;
     private final Consumer<HaEvent> events;
-    private final Upkeep upkeep;
+    private final MaintenanceScheduler maintenance;
     private final ArchivedGroup group;
-    private final StoreTrouble trouble;
+    private final StoreBackoff backoff;
 
     private volatile HistoryProgress history;
-    private Watching watching;
+    private StandbyMonitor standby;
     /** Null while this node only watches. */
-    private volatile @Nullable Uploading uploading;
+    private volatile @Nullable ActiveUpload uploading;
     /** Whether this node may have to upload. */
     private volatile boolean takesPart = true;
 
@@ -76,32 +76,33 @@ public final class GroupArchiver {
         this(source, settings, store, events, resources, resources.environment()::nanoTime);
     }
 
-    /** @param upkeepClock in nanoseconds, as {@link Environment#nanoTime} */
+    /** @param maintenanceClock in nanoseconds, as {@link Environment#nanoTime} */
     public GroupArchiver(
             ArchiveSource source,
             ArchiveSettings settings,
             ArchiveStore store,
             Consumer<HaEvent> events,
             ArchiveResources resources,
-            LongSupplier upkeepClock) {
+            LongSupplier maintenanceClock) {
         environment = resources.environment();
         this.source = source;
         this.events = events;
-        Blockade blockade = new Blockade(this::tell);
-        trouble = new StoreTrouble(blockade);
-        KeyTrial trial = new KeyTrial(
+        BlockedReporter blocked = new BlockedReporter(this::tell);
+        backoff = new StoreBackoff(blocked);
+        KeyCheck keyCheck = new KeyCheck(
                 store,
                 KeyRing.of(settings.keys()),
                 source.group(),
                 source.self().node());
-        upkeep = new Upkeep(environment, source, settings, store, trial, blockade, this::tell, upkeepClock);
-        group = new ArchivedGroup(source, settings, store, resources, trial, upkeep, this::tell);
+        maintenance = new MaintenanceScheduler(
+                environment, source, settings, store, keyCheck, blocked, this::tell, maintenanceClock);
+        group = new ArchivedGroup(source, settings, store, resources, keyCheck, maintenance, this::tell);
         history = new HistoryProgress(group, null, environment.nanoTime());
-        watching = new Watching(group, history);
+        standby = new StandbyMonitor(group, history);
     }
 
-    public Upkeep upkeep() {
-        return upkeep;
+    public MaintenanceScheduler maintenance() {
+        return maintenance;
     }
 
     /** The replica is archived no more. */
@@ -143,7 +144,7 @@ public final class GroupArchiver {
 
     /** Says that the store does not answer; empty if it does. Any thread. */
     public void waitsFor(String value) {
-        trouble.silence(value);
+        backoff.silence(value);
     }
 
     /** Uploads at once from now on, if this node uploads at all. */
@@ -156,7 +157,7 @@ public final class GroupArchiver {
     }
 
     private boolean uploads() {
-        Uploading current = uploading;
+        ActiveUpload current = uploading;
         return current != null && current.hasBegun();
     }
 
@@ -176,34 +177,34 @@ public final class GroupArchiver {
         lastConfiguration = configuration;
         int rank = last ? 0 : rank(configuration);
         try {
-            Uploading current = assign(rank);
+            ActiveUpload current = assign(rank);
             long next = current == null ? watch(rank) : upload(current, configuration, now);
             boolean hasNothingToUpload = current == null || uploading == null || isFinished();
-            trouble.answered(hasNothingToUpload, history.archivedTo());
+            backoff.answered(hasNothingToUpload, history.archivedTo());
             return next;
         } catch (IOException | RuntimeException e) {
             forgetUploader();
-            return trouble.failed(e, history.archivedTo());
+            return backoff.failed(e, history.archivedTo());
         }
     }
 
     private void begin(UUID lineage) {
         HistoryProgress next = new HistoryProgress(group, lineage, history.completeNanos());
         history = next;
-        watching = new Watching(group, next);
-        Uploading current = uploading;
+        standby = new StandbyMonitor(group, next);
+        ActiveUpload current = uploading;
         if (current != null) {
             current.begin(next);
         }
-        upkeep.begin(lineage);
+        maintenance.begin(lineage);
     }
 
     /** Returns what this node uploads, or null if it watches. */
-    private @Nullable Uploading assign(int rank) {
-        Uploading current = uploading;
+    private @Nullable ActiveUpload assign(int rank) {
+        ActiveUpload current = uploading;
         if (rank == 0) {
             if (current == null) {
-                current = new Uploading(group, trouble, history, false);
+                current = new ActiveUpload(group, backoff, history, false);
                 uploading = current;
             }
             current.becomeResponsible();
@@ -214,7 +215,7 @@ public final class GroupArchiver {
 
     /** What others have uploaded meanwhile is looked up before this node goes on. */
     private void forgetUploader() {
-        Uploading current = uploading;
+        ActiveUpload current = uploading;
         if (current != null) {
             current.forgetUploader();
         }
@@ -224,7 +225,7 @@ public final class GroupArchiver {
     private void stopUploading() {
         uploading = null;
         EntryBuffer.of(source).stop();
-        upkeep.pause();
+        maintenance.pause();
     }
 
     /** Place among those who may upload; 0 uploads. */
@@ -240,19 +241,19 @@ public final class GroupArchiver {
         return configuration.leader().equals(source.self()) ? followers : before;
     }
 
-    private long upload(Uploading current, Configuration configuration, Pace now) throws IOException {
+    private long upload(ActiveUpload current, Configuration configuration, Pace now) throws IOException {
         boolean stored = current.upload(configuration, now);
         if (current.isReplaced()) {
             stopUploading();
-            return Watching.LOOK_NANOS;
+            return StandbyMonitor.LOOK_NANOS;
         }
         return stored && source.commitIndex() > history.archivedTo() ? 0 : current.waitNanos();
     }
 
     private long watch(int rank) throws IOException {
         stopUploading();
-        if (watching.look(rank, !trouble.failure().isEmpty())) {
-            uploading = new Uploading(group, trouble, history, true);
+        if (standby.look(rank, !backoff.failure().isEmpty())) {
+            uploading = new ActiveUpload(group, backoff, history, true);
             return 0;
         }
         return LEAST_WAIT_NANOS;
@@ -262,7 +263,7 @@ public final class GroupArchiver {
 
     /** Reports a lag that has become long, or is over. */
     public void checkLag(long nowNanos) {
-        Uploading current = uploading;
+        ActiveUpload current = uploading;
         if (current == null) {
             toldBehind = false;
             return;
@@ -292,7 +293,7 @@ public final class GroupArchiver {
                 ? "nothing was archived in the last " + seconds + " s"
                 : missing + (missing == 1 ? " entry" : " entries") + " of the last " + seconds + " s "
                         + (missing == 1 ? "is" : "are") + " not archived";
-        String cause = trouble.toString();
+        String cause = backoff.toString();
         return what + (cause.isEmpty() ? "" : ": " + cause);
     }
 
@@ -309,12 +310,12 @@ public final class GroupArchiver {
         Instant now = environment.now();
         long nanos = environment.nanoTime();
         HistoryProgress progress = history;
-        Uploading current = uploading;
+        ActiveUpload current = uploading;
         boolean uploads = current != null && current.hasBegun();
-        String problem = trouble.toString();
+        String problem = backoff.toString();
         boolean isCompleteKnown = progress.isCompleteKnown();
         long archived = progress.archivedTo();
-        boolean isComplete = isCompleteKnown && upkeep.isRestorable() && source.lastIndex() <= archived;
+        boolean isComplete = isCompleteKnown && maintenance.isRestorable() && source.lastIndex() <= archived;
         long ago = isComplete ? 0 : Math.max(0, nanos - progress.completeNanos());
         Duration age = null;
         if (isCompleteKnown) {
@@ -323,7 +324,7 @@ public final class GroupArchiver {
             age = Duration.ofNanos(Math.max(0, nanos - current.sinceNanos()));
         }
         long commitIndex = source.commitIndex();
-        Range range = upkeep.isRestorable() ? upkeep.newestRange() : null;
+        Range range = maintenance.isRestorable() ? maintenance.newestRange() : null;
         return new ArchiveStatus(
                 source.group(),
                 uploads,
@@ -331,10 +332,10 @@ public final class GroupArchiver {
                 uploads || progress.isIdle() ? Math.max(0, commitIndex - archived) : null,
                 range == null ? null : Instant.ofEpochMilli(range.fromMillis()),
                 isCompleteKnown ? now.minusNanos(ago) : null,
-                upkeep.damaged(),
-                problem.isEmpty() ? upkeep.problem() : problem,
+                maintenance.damaged(),
+                problem.isEmpty() ? maintenance.problem() : problem,
                 age,
-                upkeep.shared(),
+                maintenance.shared(),
                 group.settings().interval());
     }
 }

@@ -1,10 +1,10 @@
 package dev.handover.archive.internal.upload;
 
 import dev.handover.archive.internal.format.ArchiveHistory;
-import dev.handover.archive.internal.format.ArchiveName;
-import dev.handover.archive.internal.maintenance.Upkeep;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
+import dev.handover.archive.internal.format.ArchiveName;
 import dev.handover.archive.internal.format.ArchiveName.Kind;
+import dev.handover.archive.internal.maintenance.MaintenanceScheduler;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -81,7 +81,7 @@ final class HistoryProgress {
     /** Whether the group can be restored, up to every entry that is known to be committed. */
     boolean isIdle() {
         return isCompleteKnown
-                && group.upkeep().isRestorable()
+                && group.maintenance().isRestorable()
                 && group.source().commitIndex() <= archivedTo;
     }
 
@@ -89,7 +89,7 @@ final class HistoryProgress {
 
     /** Everything that was committed before this time is archived. */
     void complete(long nanos) {
-        if (group.upkeep().isRestorable()) {
+        if (group.maintenance().isRestorable()) {
             completeNanos = nanos;
             isCompleteKnown = true;
         }
@@ -134,8 +134,8 @@ final class HistoryProgress {
     void lookUp() throws IOException {
         long now = group.environment().nanoTime();
         lookedNanos = now;
-        Upkeep upkeep = group.upkeep();
-        boolean isKnown = upkeep.isRestorable() && upkeep.newestRange() != null;
+        MaintenanceScheduler maintenance = group.maintenance();
+        boolean isKnown = maintenance.isRestorable() && maintenance.newestRange() != null;
         if (listedAllNanos != 0 && now - listedAllNanos <= LIST_ALL_NANOS && isKnown) {
             long before = archivedTo;
             for (Stored log : newLogs(before)) {
@@ -149,7 +149,7 @@ final class HistoryProgress {
         ArchiveHistory history =
                 ArchiveHistory.list(group.store(), group.source().group(), knownLineage());
         listedAllNanos = now;
-        upkeep.listed(history);
+        maintenance.listed(history);
         archivedTo = Math.max(archivedTo, history.archivedTo());
         isListed = true;
         archivedSnapshot =
@@ -186,11 +186,11 @@ final class HistoryProgress {
      * Tries the keys before this node uploads, and from time to time, so that an operator learns early of a wrong one.
      */
     void tryKeys() throws IOException {
-        group.trial().run();
+        group.keyCheck().run();
         triedKeysNanos = group.environment().nanoTime();
     }
 
-    boolean isKeyTrialDue(long nowNanos) {
+    boolean isKeyCheckDue(long nowNanos) {
         return triedKeysNanos == 0 || nowNanos - triedKeysNanos >= LIST_ALL_NANOS;
     }
 }

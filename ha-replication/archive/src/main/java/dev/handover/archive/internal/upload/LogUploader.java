@@ -1,10 +1,10 @@
 package dev.handover.archive.internal.upload;
 
+import dev.handover.Configuration;
 import dev.handover.archive.ArchiveSource;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.EntryWriter;
 import dev.handover.archive.internal.format.ObjectWriter;
-import dev.handover.Configuration;
-import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.LogEntry;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package dev.handover.archive.internal.format;
 
-import dev.handover.archive.ArchiveKeys;
-import dev.handover.archive.DamagedObjectException;
-import dev.handover.archive.MemoryStore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.archive.ArchiveKeys;
+import dev.handover.archive.DamagedObjectException;
+import dev.handover.archive.MemoryStore;
 import dev.handover.archive.internal.format.ArchiveHistory.Range;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.internal.Environment;

@@ -1,19 +1,19 @@
 package dev.handover.archive.internal.format;
 
-import dev.handover.archive.ArchiveKeys;
-import dev.handover.archive.ArchiveSettings;
-import dev.handover.archive.ArchiveVerification;
-import dev.handover.archive.FakeSource;
-import dev.handover.archive.MemoryStore;
-import dev.handover.archive.internal.upload.ArchiveResources;
-import dev.handover.archive.internal.upload.GroupArchiver;
 import static dev.handover.archive.FakeSource.GROUP;
 import static dev.handover.archive.FakeSource.LINEAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.NodeId;
+import dev.handover.archive.ArchiveKeys;
+import dev.handover.archive.ArchiveSettings;
+import dev.handover.archive.ArchiveVerification;
+import dev.handover.archive.FakeSource;
+import dev.handover.archive.MemoryStore;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveName.Kind;
+import dev.handover.archive.internal.upload.ArchiveResources;
+import dev.handover.archive.internal.upload.GroupArchiver;
 import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.replication.storage.SnapshotInfo;
@@ -92,7 +92,7 @@ class DuplicatesTest {
                 event -> {},
                 new ArchiveResources(Environment.SYSTEM, () -> {}));
         archiver.step();
-        archiver.upkeep().run();
+        archiver.maintenance().run();
         return archiver;
     }
 
@@ -184,7 +184,7 @@ class DuplicatesTest {
         GroupArchiver archiver = maintain(keys(0));
         store(pair.get(1));
         store.objects.put(preferred, new byte[3]);
-        archiver.upkeep().run();
+        archiver.maintenance().run();
         assertThat(names(Kind.SNAPSHOT)).containsExactly(pair.get(1).name());
         assertSound(keys(0));
     }

@@ -1,5 +1,10 @@
 package dev.handover.archive.internal.maintenance;
 
+import static dev.handover.archive.FakeSource.GROUP;
+import static dev.handover.archive.FakeSource.LINEAGE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.handover.NodeId;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.FakeSource;
 import dev.handover.archive.MemoryStore;
@@ -11,11 +16,6 @@ import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectWriter;
 import dev.handover.archive.internal.upload.ArchiveResources;
 import dev.handover.archive.internal.upload.GroupArchiver;
-import static dev.handover.archive.FakeSource.GROUP;
-import static dev.handover.archive.FakeSource.LINEAGE;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.handover.NodeId;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.ArchiveStep;
 import dev.handover.internal.Environment;
@@ -79,7 +79,7 @@ class OtherHistoriesTest {
     private void archiveFor(int days) {
         for (int i = 0; i < days; i++) {
             commit();
-            archiver.upkeep().run();
+            archiver.maintenance().run();
             clock.addAndGet(Duration.ofDays(1).toNanos());
         }
     }
@@ -109,7 +109,7 @@ class OtherHistoriesTest {
     void shouldDeleteNothingBecauseOfAWrongClock() throws IOException {
         archiveFor(10);
         source.snapshot();
-        archiver.upkeep().run();
+        archiver.maintenance().run();
         source.sleepDays(1_000);
         archiveFor(10);
         source.snapshot();
@@ -177,8 +177,8 @@ class OtherHistoriesTest {
     private void pass(Duration time) {
         for (long left = time.toSeconds(); left > 0; left -= 5) {
             clock.addAndGet(Duration.ofSeconds(5).toNanos());
-            if (archiver.upkeep().isDue(clock.get(), 1)) {
-                archiver.upkeep().runDue();
+            if (archiver.maintenance().isDue(clock.get(), 1)) {
+                archiver.maintenance().runDue();
             }
         }
     }

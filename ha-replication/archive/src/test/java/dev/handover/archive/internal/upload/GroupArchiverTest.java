@@ -1,5 +1,10 @@
 package dev.handover.archive.internal.upload;
 
+import static dev.handover.archive.FakeSource.GROUP;
+import static dev.handover.archive.FakeSource.LINEAGE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.handover.Await;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStatus;
@@ -8,6 +13,7 @@ import dev.handover.archive.MemoryStore;
 import dev.handover.archive.RestoreHistory;
 import dev.handover.archive.RestoreTestArchive;
 import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveManifest;
 import dev.handover.archive.internal.format.ArchiveMemory;
 import dev.handover.archive.internal.format.ArchiveName;
@@ -15,12 +21,6 @@ import dev.handover.archive.internal.format.CompressionBudget;
 import dev.handover.archive.internal.format.EntryReader;
 import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectReader;
-import static dev.handover.archive.FakeSource.GROUP;
-import static dev.handover.archive.FakeSource.LINEAGE;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.handover.Await;
-import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.ArchiveStep;
 import dev.handover.internal.Environment;
@@ -153,10 +153,10 @@ class GroupArchiverTest {
     @Test
     void shouldStoreNothingBeforeThereIsSomethingToArchive() {
         GroupArchiver archiver = archiver(new FakeSource("a"));
-        archiver.upkeep().run();
-        archiver.upkeep().runDue();
+        archiver.maintenance().run();
+        archiver.maintenance().runDue();
         assertThat(store.objects).isEmpty();
-        assertThat(archiver.upkeep().problem()).isEmpty();
+        assertThat(archiver.maintenance().problem()).isEmpty();
     }
 
     /** A follower learns a little later than the clients what is committed. */
@@ -186,7 +186,7 @@ class GroupArchiverTest {
             archiver.step();
             source.sleepDays(1);
         }
-        archiver.upkeep().run();
+        archiver.maintenance().run();
         assertThat(history().logs()).hasSize(1);
         assertThat(archiver.status().restorableSince()).isEqualTo(begin);
         assertThat(RestoreHistory.list(store, GROUP).get(0).states().get(0).fromTime())
@@ -278,7 +278,7 @@ class GroupArchiverTest {
         other.commit(10);
         GroupArchiver second = archiver(other);
         archiveInParts(other, second, 20);
-        second.upkeep().run();
+        second.maintenance().run();
         assertThat(history().logs()).hasSize(1);
         one.commit(60);
         one.compact(50);
@@ -402,7 +402,7 @@ class GroupArchiverTest {
         assertThat(before.restorableSince()).as("no snapshot yet").isNull();
         assertThat(archiver.isIdle()).isFalse();
         assertThat(steps()).endsWith(ArchiveStep.GAP);
-        archiver.upkeep().run();
+        archiver.maintenance().run();
         archiver.step();
         assertThat(steps()).endsWith(ArchiveStep.GAP, ArchiveStep.SNAPSHOT);
         assertRanges("0-10", "100-120");
@@ -422,7 +422,7 @@ class GroupArchiverTest {
         source.commit(5);
         GroupArchiver archiver = archiver(source);
         archiver.step();
-        archiver.upkeep().run();
+        archiver.maintenance().run();
         assertThat(steps()).containsExactly(ArchiveStep.STARTED, ArchiveStep.SNAPSHOT);
         assertRanges("500-505");
     }
@@ -434,8 +434,8 @@ class GroupArchiverTest {
         archiveInParts(source, archiver, 40);
         assertThat(history().logs()).hasSize(40);
         store.page = 7;
-        archiver.upkeep().run();
-        assertThat(archiver.upkeep().problem()).isEmpty();
+        archiver.maintenance().run();
+        assertThat(archiver.maintenance().problem()).isEmpty();
         assertThat(history().logs()).hasSize(1);
         assertArchived(1, 120);
     }
@@ -448,7 +448,7 @@ class GroupArchiverTest {
             source.commit(10);
             archiver.step();
             source.snapshot();
-            archiver.upkeep().run();
+            archiver.maintenance().run();
             source.sleepDays(7);
             clock.addAndGet(TimeUnit.DAYS.toNanos(7));
         }
@@ -458,7 +458,7 @@ class GroupArchiverTest {
         assertRanges("50-" + newest);
         assertThat(manifest().keptFrom()).isEqualTo(50);
         assertThat(history().manifests()).hasSize(3);
-        assertThat(archiver.upkeep().problem()).isEmpty();
+        assertThat(archiver.maintenance().problem()).isEmpty();
         assertArchived(51, newest);
     }
 

@@ -1,13 +1,13 @@
 package dev.handover.archive.internal.maintenance;
 
+import dev.handover.Configuration;
 import dev.handover.archive.ArchiveSource;
 import dev.handover.archive.internal.format.ArchiveHistory;
-import dev.handover.archive.internal.format.EntryWriter;
-import dev.handover.archive.internal.format.ObjectWriter;
-import dev.handover.Configuration;
 import dev.handover.archive.internal.format.ArchiveHistory.Range;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveName.Kind;
+import dev.handover.archive.internal.format.EntryWriter;
+import dev.handover.archive.internal.format.ObjectWriter;
 import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.storage.SnapshotInfo;
@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Uploads again what is missing in the archive, as far as this replica still has it. */
-final class Healing {
+final class Repair {
     private static final int READ = 512 << 10;
 
     private final Environment environment;
@@ -31,7 +31,7 @@ final class Healing {
      *
      * @param history the new objects are added to it
      */
-    Healing(
+    Repair(
             Environment environment,
             ArchiveSource source,
             ObjectWriter objects,
@@ -47,7 +47,7 @@ final class Healing {
     /** Archives a snapshot. */
     Stored snapshot(SnapshotInfo info) throws IOException {
         try (SnapshotSource content = source.snapshots().open(info)) {
-            Stored stored = objects.snapshot(info, configuration, new SnapshotInput(environment, content));
+            Stored stored = objects.snapshot(info, configuration, new ThrottledSnapshot(environment, content));
             history.add(stored);
             return stored;
         }

@@ -1,11 +1,11 @@
 package dev.handover.archive.internal.upload;
 
+import dev.handover.Configuration;
 import dev.handover.archive.ArchiveSource;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectWriter;
-import dev.handover.archive.internal.maintenance.Upkeep;
-import dev.handover.Configuration;
-import dev.handover.archive.internal.format.ArchiveHistory.Stored;
+import dev.handover.archive.internal.maintenance.MaintenanceScheduler;
 import dev.handover.event.HaEvent.ArchiveStep;
 import dev.handover.replication.storage.SnapshotInfo;
 import java.io.IOException;
@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  * The time in which this node has to upload a group's log: from when it becomes responsible, or replaces a node that
  * does not upload, until another node does it. Called by the thread that steps, except for two getters.
  */
-final class Uploading {
+final class ActiveUpload {
     private final ArchivedGroup group;
     private final ArchiveSource source;
-    private final Upkeep upkeep;
-    private final StoreTrouble trouble;
+    private final MaintenanceScheduler maintenance;
+    private final StoreBackoff backoff;
     private final long sinceNanos;
 
     private HistoryProgress history;
@@ -40,12 +40,12 @@ final class Uploading {
     /** Objects that this node has stored since it last looked for those of others. */
     private final Set<String> own = new HashSet<>();
 
-    Uploading(ArchivedGroup group, StoreTrouble trouble, HistoryProgress history, boolean replaces) {
+    ActiveUpload(ArchivedGroup group, StoreBackoff backoff, HistoryProgress history, boolean replaces) {
         this.group = group;
         source = group.source();
-        upkeep = group.upkeep();
+        maintenance = group.maintenance();
         sinceNanos = group.environment().nanoTime();
-        this.trouble = trouble;
+        this.backoff = backoff;
         this.history = history;
         this.replaces = replaces;
     }
@@ -98,7 +98,7 @@ final class Uploading {
         Stored stored = current.upload(configuration, pace != GroupArchiver.Pace.REGULAR);
         if (stored != null) {
             history.archivedTo(current.archivedTo());
-            upkeep.stored(stored);
+            maintenance.stored(stored);
             if (replaces) {
                 own.add(stored.name().id());
             }
@@ -126,7 +126,7 @@ final class Uploading {
         SnapshotInfo newest = newestSnapshot();
         boolean disconnected = newest != null
                 && (history.archivedTo() == 0
-                        || upkeep.neededSnapshot() > newest.position().index());
+                        || maintenance.neededSnapshot() > newest.position().index());
         LogUploader begun = disconnected ? continueBehindSnapshot(configuration) : newUploader(configuration);
         hasBegun = true;
         archivedAtLook = history.archivedTo();
@@ -135,7 +135,7 @@ final class Uploading {
         if (first && !replaces && pace != GroupArchiver.Pace.LAST) {
             tell(ArchiveStep.STARTED, "this node archives the group");
         }
-        upkeep.resume(history.archivedTo());
+        maintenance.resume(history.archivedTo());
         return begun;
     }
 
@@ -168,16 +168,16 @@ final class Uploading {
                     + ", and there is no snapshot of what was before; take one with 'ha-admin snapshot'");
         }
         history.archivedTo(newest.position().index());
-        upkeep.needSnapshot(history.archivedTo());
+        maintenance.needSnapshot(history.archivedTo());
         return newUploader(configuration);
     }
 
     private LogUploader passGap(Configuration configuration, long archived) throws IOException {
         LogUploader next = continueBehindSnapshot(configuration);
         if (archived > 0) {
-            String failure = trouble.failure();
-            group.teller()
-                    .tell(
+            String failure = backoff.failure();
+            group.reporter()
+                    .report(
                             ArchiveStep.GAP,
                             archived,
                             "the log was shortened before the entries from " + (archived + 1) + " on were archived"
@@ -190,7 +190,7 @@ final class Uploading {
 
     /** Whether the node that this one replaces, or another one, uploads again. Looks from time to time. */
     boolean isReplaced() throws IOException {
-        if (!replaces || history.sinceLookNanos(group.environment().nanoTime()) < Watching.LOOK_NANOS) {
+        if (!replaces || history.sinceLookNanos(group.environment().nanoTime()) < StandbyMonitor.LOOK_NANOS) {
             return false;
         }
         boolean any = false;
@@ -203,6 +203,6 @@ final class Uploading {
     }
 
     private void tell(ArchiveStep step, String detail) {
-        group.teller().tell(step, history.archivedTo(), detail);
+        group.reporter().report(step, history.archivedTo(), detail);
     }
 }

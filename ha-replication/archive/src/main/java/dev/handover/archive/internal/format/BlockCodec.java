@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Encrypted content ends with the tag of AES-GCM. Its nonce is the number of the block, and the length word is
  * authenticated with it. Each object has its own key.
  */
-final class Sealing {
+final class BlockCodec {
     static final int LAST = 1 << 31;
     static final int DEFLATED = 1 << 30;
     static final int LENGTH = DEFLATED - 1;
@@ -37,7 +37,7 @@ final class Sealing {
      *
      * @param key null if the content is not encrypted
      */
-    Sealing(int headerChecksum, @Nullable SecretKey key) {
+    BlockCodec(int headerChecksum, @Nullable SecretKey key) {
         this.headerChecksum = headerChecksum;
         this.key = key;
     }

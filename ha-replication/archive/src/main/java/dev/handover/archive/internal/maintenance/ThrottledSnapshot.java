@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * The content of a snapshot that is being archived. Its reader is slowed down so that compression uses at most a third
  * of a processor and commits keep their latency. Not thread-safe.
  */
-final class SnapshotInput extends InputStream {
+final class ThrottledSnapshot extends InputStream {
     private static final int PORTION = 1 << 20;
     private static final int PAUSE_PER_WORK = 2;
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -22,7 +22,7 @@ final class SnapshotInput extends InputStream {
     private long restedAt;
     private long begunNanos;
 
-    SnapshotInput(Environment environment, SnapshotSource source) {
+    ThrottledSnapshot(Environment environment, SnapshotSource source) {
         this.environment = environment;
         this.source = source;
         begunNanos = environment.nanoTime();

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * progress, and when the node is closed. Operations run on other threads, which are then interrupted. A thread may stay
  * behind in a file system that does not answer. Exceptions of every kind become {@link IOException}s. Any thread.
  */
-public final class WatchedStore implements ArchiveStore, Environment.Holder {
+public final class TimeLimitedStore implements ArchiveStore, Environment.Holder {
     static final long LONGEST_NANOS = TimeUnit.MINUTES.toNanos(1);
     /**
      * Time limit after the store has received an object's whole content. Assembling the parts of a large object may
@@ -41,15 +41,15 @@ public final class WatchedStore implements ArchiveStore, Environment.Holder {
     private boolean closed;
 
     /**
-     * Creates a watched store.
+     * Creates a store with the default time limit.
      *
      * @param name prefix of the threads' names
      */
-    public WatchedStore(Environment environment, ArchiveStore store, String name) {
+    public TimeLimitedStore(Environment environment, ArchiveStore store, String name) {
         this(environment, store, name, LONGEST_NANOS);
     }
 
-    public WatchedStore(Environment environment, ArchiveStore store, String name, long longestNanos) {
+    public TimeLimitedStore(Environment environment, ArchiveStore store, String name, long longestNanos) {
         this.environment = environment;
         this.store = store;
         threadName = name + "-store";
@@ -69,7 +69,7 @@ public final class WatchedStore implements ArchiveStore, Environment.Holder {
                 throw new IOException("the archive was closed");
             }
             if (calls.stream().filter(StoreCall::isGivenUp).count() >= MOST_LEFT) {
-                throw new SilentStoreException(silence());
+                throw new StoreTimeoutException(silence());
             }
             calls.push(call);
             threads.execute(call);

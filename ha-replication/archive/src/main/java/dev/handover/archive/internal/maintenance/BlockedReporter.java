@@ -7,25 +7,25 @@ import dev.handover.event.HaEvent.ArchiveStep;
  * Reports at once that this node cannot archive a group until an operator acts, and reports when it can archive again.
  * Any thread.
  */
-public final class Blockade {
-    private final Upkeep.Teller teller;
+public final class BlockedReporter {
+    private final MaintenanceScheduler.Reporter reporter;
     private String reason = "";
 
-    public Blockade(Upkeep.Teller teller) {
-        this.teller = teller;
+    public BlockedReporter(MaintenanceScheduler.Reporter reporter) {
+        this.reporter = reporter;
     }
 
     /** Handles a failed access to the archive. */
     public void failed(Exception e, long index) {
         if (e instanceof BlockedException && isNew(String.valueOf(e.getMessage()))) {
-            teller.tell(ArchiveStep.BLOCKED, index, String.valueOf(e.getMessage()));
+            reporter.report(ArchiveStep.BLOCKED, index, String.valueOf(e.getMessage()));
         }
     }
 
     /** Handles a successful access to the archive. */
     public void succeeded(long index) {
         if (isNew("")) {
-            teller.tell(ArchiveStep.UNBLOCKED, index, "this node can archive the group again");
+            reporter.report(ArchiveStep.UNBLOCKED, index, "this node can archive the group again");
         }
     }
 

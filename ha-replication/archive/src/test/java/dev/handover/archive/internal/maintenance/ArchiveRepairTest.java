@@ -1,17 +1,5 @@
 package dev.handover.archive.internal.maintenance;
 
-import dev.handover.archive.ArchiveKeys;
-import dev.handover.archive.ArchiveSettings;
-import dev.handover.archive.ArchiveStatus;
-import dev.handover.archive.ArchiveVerification;
-import dev.handover.archive.FakeSource;
-import dev.handover.archive.MemoryStore;
-import dev.handover.archive.internal.format.ArchiveHistory;
-import dev.handover.archive.internal.format.EntryWriter;
-import dev.handover.archive.internal.format.KeyRing;
-import dev.handover.archive.internal.format.ObjectWriter;
-import dev.handover.archive.internal.upload.ArchiveResources;
-import dev.handover.archive.internal.upload.GroupArchiver;
 import static dev.handover.archive.FakeSource.GROUP;
 import static dev.handover.archive.FakeSource.LINEAGE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,9 +8,21 @@ import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.handover.archive.ArchiveKeys;
+import dev.handover.archive.ArchiveSettings;
+import dev.handover.archive.ArchiveStatus;
+import dev.handover.archive.ArchiveVerification;
+import dev.handover.archive.FakeSource;
+import dev.handover.archive.MemoryStore;
+import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Range;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveName.Kind;
+import dev.handover.archive.internal.format.EntryWriter;
+import dev.handover.archive.internal.format.KeyRing;
+import dev.handover.archive.internal.format.ObjectWriter;
+import dev.handover.archive.internal.upload.ArchiveResources;
+import dev.handover.archive.internal.upload.GroupArchiver;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.ArchiveStep;
 import dev.handover.internal.Environment;
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** What becomes of an archive whose objects are deleted or changed. */
-class ArchiveHealingTest {
+class ArchiveRepairTest {
     private static final Duration RETENTION = Duration.ofDays(30);
 
     private final MemoryStore store = new MemoryStore();
@@ -70,7 +70,7 @@ class ArchiveHealingTest {
             one.hurry();
             one.step();
         }
-        one.upkeep().run();
+        one.maintenance().run();
     }
 
     private void pass(Duration time) {
@@ -81,8 +81,8 @@ class ArchiveHealingTest {
     private void lookFor(Duration time) {
         for (long left = time.toMinutes(); left > 0; left--) {
             pass(Duration.ofMinutes(1));
-            if (archiver.upkeep().isDue(clock.get(), 1)) {
-                archiver.upkeep().runDue();
+            if (archiver.maintenance().isDue(clock.get(), 1)) {
+                archiver.maintenance().runDue();
             }
         }
     }
@@ -194,13 +194,13 @@ class ArchiveHealingTest {
         third.inSync("a", "b", "c");
         GroupArchiver watcher = archiver(third, ArchiveKeys.none());
         watcher.step();
-        watcher.upkeep().runDue();
+        watcher.maintenance().runDue();
         assertThat(watcher.status().uploads()).isFalse();
         assertThat(watcher.status().problem()).contains(lost.name().toString());
 
         events.clear();
         pass(Duration.ofDays(2));
-        archiver.upkeep().run();
+        archiver.maintenance().run();
         assertThat(archiver.status().problem()).isEmpty();
         assertThat(steps()).isEmpty();
     }
@@ -243,7 +243,9 @@ class ArchiveHealingTest {
             lookFor(Duration.ofMinutes(4));
             List<Range> ranges = history().ranges();
             assertThat(ranges.get(ranges.size() - 1).to()).as("seed %s", seed).isEqualTo(source.commitIndex());
-            assertThat(archiver.upkeep().isRestorable()).as("seed %s", seed).isTrue();
+            assertThat(archiver.maintenance().isRestorable())
+                    .as("seed %s", seed)
+                    .isTrue();
             if (source.firstIndex() == 1) {
                 assertThat(problems()).as("seed %s", seed).isEmpty();
                 assertThat(ranges).as("seed %s", seed).hasSize(1);
@@ -274,7 +276,7 @@ class ArchiveHealingTest {
             other.commit(10);
             confused.step();
             pass(Duration.ofHours(1));
-            confused.upkeep().runDue();
+            confused.maintenance().runDue();
         }
         assertThat(store.objects.keySet()).isEqualTo(before.keySet());
         assertThat(confused.status().uploads()).isFalse();
@@ -312,7 +314,7 @@ class ArchiveHealingTest {
         archive(healer, third, 1);
         for (int i = 0; i < 3; i++) {
             pass(Duration.ofMinutes(1));
-            healer.upkeep().runDue();
+            healer.maintenance().runDue();
         }
         assertThat(steps()).containsExactly(ArchiveStep.STARTED, ArchiveStep.DAMAGED, ArchiveStep.CAUGHT_UP);
         assertThat(events.get(1).detail())
@@ -340,7 +342,7 @@ class ArchiveHealingTest {
                 GroupArchiver restarted = archiver(one, keys("2027-01", 1));
                 for (int i = 0; i < 3; i++) {
                     restarted.step();
-                    restarted.upkeep().runDue();
+                    restarted.maintenance().runDue();
                     pass(Duration.ofMinutes(1));
                 }
                 assertThat(appender.list)
@@ -366,7 +368,7 @@ class ArchiveHealingTest {
         confused.step();
         for (int i = 0; i < 10; i++) {
             pass(Duration.ofHours(1));
-            confused.upkeep().runDue();
+            confused.maintenance().runDue();
         }
         assertThat(store.objects).containsAllEntriesOf(before);
         assertThat(confused.status().problem()).contains("is encrypted with another key 'k' than this node has");

@@ -1,15 +1,15 @@
 package dev.handover.archive.internal.maintenance;
 
+import dev.handover.Configuration;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveSource;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveHistory.Range;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveManifest;
 import dev.handover.archive.internal.format.ArchiveName;
 import dev.handover.archive.internal.format.KeyRing;
-import dev.handover.Configuration;
-import dev.handover.archive.internal.format.ArchiveHistory.Range;
-import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.event.HaEvent.ArchiveStep;
 import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
@@ -29,13 +29,13 @@ import org.slf4j.Logger;
  *
  * <p>{@link #run} and {@link #runDue} are called by one thread at a time, other methods by any thread.
  */
-public final class Upkeep {
-    private static final Logger LOG = Loggers.of(Upkeep.class);
+public final class MaintenanceScheduler {
+    private static final Logger LOG = Loggers.of(MaintenanceScheduler.class);
 
     /** Reports an event. */
     @FunctionalInterface
-    public interface Teller {
-        void tell(ArchiveStep step, long index, String detail);
+    public interface Reporter {
+        void report(ArchiveStep step, long index, String detail);
     }
 
     private static final long EVERY_NANOS = TimeUnit.MINUTES.toNanos(15);
@@ -62,9 +62,9 @@ public final class Upkeep {
     private final ArchiveSettings settings;
     private final ArchiveStore store;
     private final LongSupplier clock;
-    private final Tending tending;
+    private final Maintenance maintenance;
     private final OtherHistories others;
-    private final Blockade blockade;
+    private final BlockedReporter blocked;
 
     private volatile @Nullable UUID lineage;
     private volatile boolean active;
@@ -92,24 +92,24 @@ public final class Upkeep {
     /** The newest manifest by another node that was read. Used only by the running thread. */
     private @Nullable ArchiveName seen;
 
-    public Upkeep(
+    public MaintenanceScheduler(
             Environment environment,
             ArchiveSource source,
             ArchiveSettings settings,
             ArchiveStore store,
-            KeyTrial trial,
-            Blockade blockade,
-            Teller teller,
+            KeyCheck keyCheck,
+            BlockedReporter blocked,
+            Reporter reporter,
             LongSupplier clock) {
-        this.blockade = blockade;
+        this.blocked = blocked;
         this.source = source;
         this.settings = settings;
         this.store = store;
         this.clock = clock;
-        tending = new Tending(environment, this, source, settings, store, trial, teller, clock);
+        maintenance = new Maintenance(environment, this, source, settings, store, keyCheck, reporter, clock);
         nextNanos = clock.getAsLong();
         lookNanos = nextNanos;
-        others = new OtherHistories(store, source.group(), teller, nextNanos);
+        others = new OtherHistories(store, source.group(), reporter, nextNanos);
     }
 
     /** Begins the maintenance of a history. */
@@ -170,7 +170,7 @@ public final class Upkeep {
 
     /** Records an object that was added to the archived log. */
     public synchronized void stored(Stored log) {
-        tending.stored(log);
+        maintenance.stored(log);
         archivedTo = log.name().last();
         storedBytes += log.bytes();
         boolean isNew = newest == null && neededSnapshot == 0;
@@ -218,8 +218,7 @@ public final class Upkeep {
     }
 
     /** Returns the range of restorable states that ends with the newest archived one; null if it is not known. */
-    public @Nullable
-    Range newestRange() {
+    public @Nullable Range newestRange() {
         return newest;
     }
 
@@ -286,7 +285,7 @@ public final class Upkeep {
         if (active && begun - nextNanos >= 0) {
             run();
         } else if (!looksAtOthers || begun - lookNanos >= 0) {
-            attempt(active ? tending::look : (current, configuration) -> glance(current));
+            attempt(active ? maintenance::look : (current, configuration) -> glance(current));
         } else {
             return;
         }
@@ -318,7 +317,7 @@ public final class Upkeep {
             nextNanos = ranNanos + IDLE_NANOS;
             storedBytes = 0;
         }
-        attempt(tending::tend);
+        attempt(maintenance::maintain);
     }
 
     @FunctionalInterface
@@ -335,19 +334,19 @@ public final class Upkeep {
         long begunNanos = clock.getAsLong();
         if (changed) {
             changed = false;
-            tending.reset();
+            maintenance.reset();
             seen = null;
         }
         try {
             task.run(current, configuration);
             if (!failure.isEmpty()) {
                 failure = "";
-                blockade.succeeded(archivedTo);
+                blocked.succeeded(archivedTo);
             }
         } catch (IOException | RuntimeException e) {
-            if (!(e instanceof MergedMeanwhileException)) {
+            if (!(e instanceof ConcurrentMergeException)) {
                 failure = IoErrors.reason(e);
-                blockade.failed(e, archivedTo);
+                blocked.failed(e, archivedTo);
             }
             synchronized (this) {
                 nextNanos = clock.getAsLong() + AGAIN_NANOS;

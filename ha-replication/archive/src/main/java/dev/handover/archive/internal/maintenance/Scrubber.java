@@ -1,17 +1,17 @@
 package dev.handover.archive.internal.maintenance;
 
 import dev.handover.archive.ArchiveStore;
+import dev.handover.archive.ArchiveStore.Item;
 import dev.handover.archive.DamagedObjectException;
 import dev.handover.archive.internal.format.ArchiveHistory;
-import dev.handover.archive.internal.format.ArchiveManifest;
-import dev.handover.archive.internal.format.ArchiveName;
-import dev.handover.archive.internal.format.KeyRing;
-import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.archive.internal.format.ArchiveHistory.Range;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
+import dev.handover.archive.internal.format.ArchiveManifest;
 import dev.handover.archive.internal.format.ArchiveManifest.Lost;
+import dev.handover.archive.internal.format.ArchiveName;
 import dev.handover.archive.internal.format.ArchiveName.Kind;
-import dev.handover.archive.ArchiveStore.Item;
+import dev.handover.archive.internal.format.KeyRing;
+import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import java.io.IOException;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #stored} is called by any thread, other methods by one thread at a time.
  */
-final class Inspection {
+final class Scrubber {
     /**
      * An object that is not as it was archived.
      *
@@ -60,7 +60,7 @@ final class Inspection {
     private final Environment environment;
     private final ArchiveStore store;
     private final KeyRing keys;
-    private final KeyTrial trial;
+    private final KeyCheck keyCheck;
     /** Objects that this node has stored and that are not in a manifest yet, by name. */
     private final Map<String, Stored> young = new HashMap<>();
     /** Checksum of the names and lengths of all other objects. */
@@ -78,11 +78,11 @@ final class Inspection {
     /** The newest manifest that this node has written; null if it has written none. */
     private @Nullable Stored manifest;
 
-    Inspection(Environment environment, ArchiveStore store, KeyRing keys, KeyTrial trial) {
+    Scrubber(Environment environment, ArchiveStore store, KeyRing keys, KeyCheck keyCheck) {
         this.environment = environment;
         this.store = store;
         this.keys = keys;
-        this.trial = trial;
+        this.keyCheck = keyCheck;
     }
 
     /** Adds an object that this node has stored. */
@@ -239,10 +239,10 @@ final class Inspection {
             try (ObjectReader in =
                     new ObjectReader(object.name(), store.get(object.name().toString()), keys)) {
                 in.verifyRest();
-                if (trial.tried(in)) {
+                if (keyCheck.tried(in)) {
                     return "";
                 }
-                if (trial.isRight(in.header().keyId())) {
+                if (keyCheck.isRight(in.header().keyId())) {
                     return "is damaged: it is encrypted with another key '"
                             + in.header().keyId() + "' than the rest of the archive";
                 }

@@ -1,10 +1,10 @@
 package dev.handover.archive.internal.upload;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.handover.archive.internal.format.ArchiveMemory;
 import dev.handover.archive.internal.format.CompressionBudget;
 import dev.handover.archive.internal.format.EntryWriter;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.LogEntry;
 import java.util.ArrayList;
@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-class NewestEntriesTest {
+class EntryBufferTest {
     private static final long HOUR = TimeUnit.HOURS.toNanos(1);
     private static final long NONE = Long.MAX_VALUE;
 

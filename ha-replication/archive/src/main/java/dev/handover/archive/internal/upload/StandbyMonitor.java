@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
  * Follows what other nodes archive of one history of a group, and notices if they make no progress. Called by the
  * thread that steps.
  */
-final class Watching {
+final class StandbyMonitor {
     static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ArchivedGroup group;
@@ -25,7 +25,7 @@ final class Watching {
     private long lastAtLook;
     private long lastAtLookNanos;
 
-    Watching(ArchivedGroup group, HistoryProgress history) {
+    StandbyMonitor(ArchivedGroup group, HistoryProgress history) {
         this.group = group;
         this.history = history;
     }
@@ -50,7 +50,7 @@ final class Watching {
         }
         newsNanos = Math.min(2 * newsNanos, LOOK_NANOS);
         history.lookUp();
-        if (failed || history.isKeyTrialDue(now)) {
+        if (failed || history.isKeyCheckDue(now)) {
             history.tryKeys();
         }
         if (countedNanos == 0 || now - countedNanos >= LOOK_NANOS) {
@@ -72,7 +72,7 @@ final class Watching {
     }
 
     private boolean isDue(long now) {
-        boolean isNews = !history.isCompleteKnown() || group.upkeep().newestRange() == null;
+        boolean isNews = !history.isCompleteKnown() || group.maintenance().newestRange() == null;
         return !history.wasEverListed() || history.sinceLookNanos(now) >= (isNews ? newsNanos : LOOK_NANOS);
     }
 

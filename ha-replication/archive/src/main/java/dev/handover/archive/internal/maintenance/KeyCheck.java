@@ -1,14 +1,14 @@
 package dev.handover.archive.internal.maintenance;
 
+import dev.handover.GroupId;
+import dev.handover.NodeId;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.DamagedObjectException;
 import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.archive.internal.store.BlockedException;
-import dev.handover.GroupId;
-import dev.handover.NodeId;
-import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -28,8 +28,8 @@ import org.slf4j.Logger;
  * same name by mistake. In that case, the right one is the key that decrypts what other nodes have stored. Objects of
  * this node count only if there are no others. Any thread.
  */
-public final class KeyTrial {
-    private static final Logger LOG = Loggers.of(KeyTrial.class);
+public final class KeyCheck {
+    private static final Logger LOG = Loggers.of(KeyCheck.class);
     /** Maximum number of objects that are read to find one that was encrypted with the newest key. */
     private static final int MOST = 32;
 
@@ -43,7 +43,7 @@ public final class KeyTrial {
     private final Map<String, Boolean> own = new HashMap<>();
     private final Set<String> missing = new HashSet<>();
 
-    public KeyTrial(ArchiveStore store, KeyRing keys, GroupId group, NodeId self) {
+    public KeyCheck(ArchiveStore store, KeyRing keys, GroupId group, NodeId self) {
         this.store = store;
         this.keys = keys;
         this.group = group;
@@ -69,14 +69,14 @@ public final class KeyTrial {
         if (keys.newest().isEmpty()) {
             return List.of();
         }
-        KeyTrial trial = new KeyTrial(store, keys, group, NodeId.of("restore"));
+        KeyCheck keyCheck = new KeyCheck(store, keys, group, NodeId.of("restore"));
 
         try {
-            trial.run(histories);
+            keyCheck.run(histories);
         } catch (BlockedException e) {
             LOG.debug("{}", e.toString()); // the message is meant for a node that archives
         }
-        return trial.wrong();
+        return keyCheck.wrong();
     }
 
     private synchronized List<String> wrong() {
@@ -143,7 +143,7 @@ public final class KeyTrial {
             in.verifyFirst();
             return tried(in) || !in.header().keyId().equals(newest);
         } catch (DamagedObjectException | NoSuchFileException | AccessDeniedException e) {
-            return true; // the inspection reports it
+            return true; // the scrubber reports it
         }
     }
 

@@ -3,10 +3,10 @@ package dev.handover.archive.internal.store;
 import java.io.IOException;
 
 /** Thrown if the store has not answered for so long that the operation was given up. */
-public final class SilentStoreException extends IOException {
+public final class StoreTimeoutException extends IOException {
     private static final long serialVersionUID = 1;
 
-    SilentStoreException(String message) {
+    StoreTimeoutException(String message) {
         super(message);
     }
 }

@@ -1,6 +1,6 @@
 package dev.handover.archive.internal.upload;
 
-import dev.handover.archive.internal.maintenance.Blockade;
+import dev.handover.archive.internal.maintenance.BlockedReporter;
 import dev.handover.io.IoErrors;
 import java.util.concurrent.TimeUnit;
 
@@ -8,11 +8,11 @@ import java.util.concurrent.TimeUnit;
  * Why a group cannot be archived at the moment, and how long to wait before the next attempt. Texts may be read by any
  * thread.
  */
-final class StoreTrouble {
+final class StoreBackoff {
     private static final long LEAST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MOST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-    private final Blockade blockade;
+    private final BlockedReporter blocked;
 
     private volatile String failure = "";
     private volatile String silence = "";
@@ -21,8 +21,8 @@ final class StoreTrouble {
 
     private long waitNanos = LEAST_WAIT_NANOS;
 
-    StoreTrouble(Blockade blockade) {
-        this.blockade = blockade;
+    StoreBackoff(BlockedReporter blocked) {
+        this.blocked = blocked;
     }
 
     /** Why the last attempt failed; empty if it did not. */
@@ -45,7 +45,7 @@ final class StoreTrouble {
     long failed(Exception e, long archivedTo) {
         failure = IoErrors.reason(e);
         failedAt = archivedTo;
-        blockade.failed(e, archivedTo);
+        blocked.failed(e, archivedTo);
         long wait = waitNanos;
         waitNanos = Math.min(2 * waitNanos, MOST_WAIT_NANOS);
         return wait;
@@ -59,7 +59,7 @@ final class StoreTrouble {
         waitNanos = LEAST_WAIT_NANOS;
         if (!failure.isEmpty() && (hasNothingToUpload || archivedTo > failedAt)) {
             failure = "";
-            blockade.succeeded(archivedTo);
+            blocked.succeeded(archivedTo);
         }
     }
 }

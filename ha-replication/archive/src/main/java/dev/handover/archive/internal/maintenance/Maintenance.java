@@ -1,20 +1,20 @@
 package dev.handover.archive.internal.maintenance;
 
+import dev.handover.Configuration;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveSource;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.internal.format.ArchiveAge;
 import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveManifest;
+import dev.handover.archive.internal.format.ArchiveManifest.Lost;
 import dev.handover.archive.internal.format.ArchiveName;
+import dev.handover.archive.internal.format.ArchiveName.Kind;
 import dev.handover.archive.internal.format.Duplicates;
 import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectWriter;
 import dev.handover.archive.internal.format.OtherHistory;
-import dev.handover.Configuration;
-import dev.handover.archive.internal.format.ArchiveHistory.Stored;
-import dev.handover.archive.internal.format.ArchiveManifest.Lost;
-import dev.handover.archive.internal.format.ArchiveName.Kind;
 import dev.handover.event.HaEvent.ArchiveStep;
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
@@ -34,8 +34,8 @@ import org.slf4j.Logger;
  * Maintains a group's archive, on the node that uploads. It checks that all objects are present and undamaged, replaces
  * and merges objects, and removes old ones. One thread at a time.
  */
-final class Tending {
-    private static final Logger LOG = Loggers.of(Tending.class);
+final class Maintenance {
+    private static final Logger LOG = Loggers.of(Maintenance.class);
 
     /**
      * Limits of the growing interval at which lost objects are uploaded again, for a store that repeatedly loses
@@ -47,15 +47,15 @@ final class Tending {
     private static final long ABANDONED_NANOS = TimeUnit.DAYS.toNanos(1);
 
     private final Environment environment;
-    private final Upkeep upkeep;
+    private final MaintenanceScheduler scheduler;
     private final ArchiveSource source;
     private final ArchiveSettings settings;
     private final KeyRing keys;
     private final ArchiveStore store;
-    private final Upkeep.Teller teller;
+    private final MaintenanceScheduler.Reporter reporter;
     private final LongSupplier clock;
-    private final Inspection inspection;
-    private final KeyRenewal renewals;
+    private final Scrubber scrubber;
+    private final KeyRotation rotation;
     private long countedNanos;
     private long healNanos;
     private long healWaitNanos;
@@ -67,25 +67,25 @@ final class Tending {
     /** Names of small objects that could not be read, and therefore are not merged. */
     private final Set<String> unmergeable = new HashSet<>();
 
-    Tending(
+    Maintenance(
             Environment environment,
-            Upkeep upkeep,
+            MaintenanceScheduler scheduler,
             ArchiveSource source,
             ArchiveSettings settings,
             ArchiveStore store,
-            KeyTrial trial,
-            Upkeep.Teller teller,
+            KeyCheck keyCheck,
+            MaintenanceScheduler.Reporter reporter,
             LongSupplier clock) {
         this.environment = environment;
-        this.upkeep = upkeep;
+        this.scheduler = scheduler;
         this.source = source;
         this.settings = settings;
         keys = KeyRing.of(settings.keys());
         this.store = store;
-        this.teller = teller;
+        this.reporter = reporter;
         this.clock = clock;
-        inspection = new Inspection(environment, store, keys, trial);
-        renewals = new KeyRenewal(
+        scrubber = new Scrubber(environment, store, keys, keyCheck);
+        rotation = new KeyRotation(
                 store, keys, settings.retention(), source.group(), source.self().node());
         healNanos = clock.getAsLong();
         abandonedNanos = healNanos;
@@ -93,59 +93,59 @@ final class Tending {
 
     /** Records an object that this node has stored. Any thread. */
     void stored(Stored object) {
-        inspection.stored(object);
+        scrubber.stored(object);
     }
 
     /** Discards what is known, because the history is another one or other nodes have uploaded meanwhile. */
     void reset() {
-        inspection.reset();
+        scrubber.reset();
         lost = Set.of();
         unmergeable.clear();
-        renewals.reset();
+        rotation.reset();
         firstArchived = Long.MAX_VALUE;
     }
 
     /** Checks that all objects are present, and reads a small share of them. */
     void look(UUID current, Configuration configuration) throws IOException {
-        Map<String, Stored> young = inspection.young();
+        Map<String, Stored> young = scrubber.young();
         ArchiveHistory history = ArchiveHistory.list(store, source.group(), current);
-        upkeep.others().compare(history, source.lastIndex());
-        boolean found = inspection.read(history.all(), lost);
-        upkeep.unreadable(inspection.obstacle());
-        if (found || !inspection.isAsExpected(young, history.all())) {
-            tend(current, configuration);
+        scheduler.others().compare(history, source.lastIndex());
+        boolean found = scrubber.read(history.all(), lost);
+        scheduler.unreadable(scrubber.obstacle());
+        if (found || !scrubber.isAsExpected(young, history.all())) {
+            maintain(current, configuration);
         }
     }
 
     /** Does all maintenance. */
-    void tend(UUID current, Configuration configuration) throws IOException {
-        Map<String, Stored> young = inspection.young();
-        long end = upkeep.archivedTo();
+    void maintain(UUID current, Configuration configuration) throws IOException {
+        Map<String, Stored> young = scrubber.young();
+        long end = scheduler.archivedTo();
         ArchiveHistory history = ArchiveHistory.list(store, source.group(), current);
         List<Stored> listed = history.all();
         Inventory inventory = new Inventory(environment, store, settings, history);
         ArchiveManifest previous = Inventory.newest(store, keys, history);
         long nowNanos = clock.getAsLong();
         ArchiveAge age = age(previous, history, nowNanos);
-        Damage found = Damage.of(inspection.findings(history, previous, young), previous);
+        Damage found = Damage.of(scrubber.findings(history, previous, young), previous);
         firstArchived = Math.min(firstArchived, first(listed));
         firstArchived = Math.min(firstArchived, first(found.objects()));
         history.remove(found.objects());
         long keptFrom = inventory.leaveOutOld(previous == null ? 0 : previous.keptFrom(), age);
-        upkeep.listed(history, end);
+        scheduler.listed(history, end);
 
         ObjectWriter objects = new ObjectWriter(
                 environment, store, keys, source.group(), current, source.self().node());
-        Healing healing = new Healing(environment, source, objects, history, configuration);
+        Repair repair = new Repair(environment, source, objects, history, configuration);
         report(found.fresh(), end);
         boolean heals = found.fresh().isEmpty() || nowNanos - healNanos >= 0;
         if (heals) {
-            heal(history, healing, found.fresh(), keptFrom, end);
+            heal(history, repair, found.fresh(), keptFrom, end);
         }
         Duplicates.resolve(store, history);
-        long renewal = renewals.renew(history, objects, environment.currentTimeMillis());
-        Merging merging = new Merging(store, keys, objects, unmergeable);
-        merging.merge(history);
+        long renewal = rotation.renew(history, objects, environment.currentTimeMillis());
+        LogMerger merger = new LogMerger(store, keys, objects, unmergeable);
+        merger.merge(history);
         Duplicates.resolve(store, history); // merging may have stored an object again
 
         Damage left = found.unhealed(history, keptFrom, firstArchived, age);
@@ -160,28 +160,28 @@ final class Tending {
         countedNanos = nowNanos;
         inventory.remove(found.superfluous(left));
         inventory.removeOld();
-        renewals.report(history);
-        inspection.recorded(young, listed, history.all(), left);
+        rotation.report(history);
+        scrubber.recorded(young, listed, history.all(), left);
         lost = left.names();
         reportEnd(found.fresh(), left.fresh(), heals, end);
-        upkeep.damage(heals ? Damage.shown(manifest) : found.fresh());
-        upkeep.listed(history, end);
+        scheduler.damage(heals ? Damage.shown(manifest) : found.fresh());
+        scheduler.listed(history, end);
         if (!heals) {
-            upkeep.request(healNanos);
+            scheduler.request(healNanos);
         } else if (!found.fresh().isEmpty()) {
             healed();
         }
-        if (renewal != KeyRenewal.NEVER) {
-            upkeep.request(nowNanos + TimeUnit.MILLISECONDS.toNanos(renewal));
+        if (renewal != KeyRotation.NEVER) {
+            scheduler.request(nowNanos + TimeUnit.MILLISECONDS.toNanos(renewal));
         }
-        if (inspection.suspects(merging.damaged())) {
-            upkeep.request(nowNanos);
+        if (scrubber.suspects(merger.damaged())) {
+            scheduler.request(nowNanos);
         }
         removeAbandoned();
     }
 
     private ArchiveAge age(@Nullable ArchiveManifest previous, ArchiveHistory history, long nowNanos) {
-        long passedNanos = inspection.hasWritten(history.manifests()) ? nowNanos - countedNanos : 0;
+        long passedNanos = scrubber.hasWritten(history.manifests()) ? nowNanos - countedNanos : 0;
         return (previous == null ? ArchiveAge.NEW : previous.age())
                 .after(
                         TimeUnit.NANOSECONDS.toMillis(passedNanos),
@@ -190,15 +190,14 @@ final class Tending {
     }
 
     /** Archives again what is missing or damaged, and a snapshot if one is needed. */
-    private void heal(ArchiveHistory history, Healing healing, Damage fresh, long keptFrom, long end)
-            throws IOException {
-        healing.replaceSnapshots(fresh.objects());
-        healing.fillLog(Math.max(firstArchived, keptFrom + 1), end);
-        upkeep.listed(history, end);
-        archiveSnapshot(history, healing, end);
-        if (!upkeep.isRestorable()) { // there is no snapshot, or none that fits
-            healing.fillLog(keptFrom + 1, end);
-            upkeep.listed(history, end);
+    private void heal(ArchiveHistory history, Repair repair, Damage fresh, long keptFrom, long end) throws IOException {
+        repair.replaceSnapshots(fresh.objects());
+        repair.fillLog(Math.max(firstArchived, keptFrom + 1), end);
+        scheduler.listed(history, end);
+        archiveSnapshot(history, repair, end);
+        if (!scheduler.isRestorable()) { // there is no snapshot, or none that fits
+            repair.fillLog(keptFrom + 1, end);
+            scheduler.listed(history, end);
         }
     }
 
@@ -217,9 +216,10 @@ final class Tending {
     /** Deletes earlier histories if the present one can replace them. */
     private List<OtherHistory> others(ArchiveHistory history, @Nullable ArchiveManifest previous, ArchiveAge age)
             throws IOException {
-        boolean isWhole = !history.ranges().isEmpty() && upkeep.isRestorable();
-        return upkeep.others()
-                .tend(
+        boolean isWhole = !history.ranges().isEmpty() && scheduler.isRestorable();
+        return scheduler
+                .others()
+                .maintain(
                         history,
                         previous == null ? List.of() : previous.others(),
                         age,
@@ -241,10 +241,10 @@ final class Tending {
 
     private void report(Damage fresh, long index) {
         if (!fresh.isEmpty()) {
-            if (!upkeep.damage().names().containsAll(fresh.names())) {
-                teller.tell(ArchiveStep.DAMAGED, index, fresh.toString());
+            if (!scheduler.damage().names().containsAll(fresh.names())) {
+                reporter.report(ArchiveStep.DAMAGED, index, fresh.toString());
             }
-            upkeep.damage(fresh);
+            scheduler.damage(fresh);
         }
     }
 
@@ -262,9 +262,9 @@ final class Tending {
             return;
         }
         if (left.isEmpty()) {
-            teller.tell(ArchiveStep.CAUGHT_UP, index, "what was missing or damaged is archived again");
+            reporter.report(ArchiveStep.CAUGHT_UP, index, "what was missing or damaged is archived again");
         } else {
-            teller.tell(
+            reporter.report(
                     ArchiveStep.GAP,
                     index,
                     left.findings().get(0) + (left.findings().size() == 1 ? "" : ", and others")
@@ -273,19 +273,19 @@ final class Tending {
         }
     }
 
-    private void archiveSnapshot(ArchiveHistory history, Healing healing, long end) throws IOException {
+    private void archiveSnapshot(ArchiveHistory history, Repair repair, long end) throws IOException {
         List<SnapshotInfo> own = source.snapshots().list();
         if (own.isEmpty()) {
             return;
         }
         SnapshotInfo info = own.get(0);
         long index = info.position().index();
-        boolean wanted = upkeep.neededSnapshot() > 0 || history.needsSnapshot(info.position());
+        boolean wanted = scheduler.neededSnapshot() > 0 || history.needsSnapshot(info.position());
         if (!wanted || history.snapshots().containsKey(index) || !info.lineage().equals(history.lineage())) {
             return;
         }
-        Stored stored = healing.snapshot(info);
-        upkeep.listed(history, end);
-        teller.tell(ArchiveStep.SNAPSHOT, index, "archived with " + stored.bytes() + " bytes");
+        Stored stored = repair.snapshot(info);
+        scheduler.listed(history, end);
+        reporter.report(ArchiveStep.SNAPSHOT, index, "archived with " + stored.bytes() + " bytes");
     }
 }

@@ -3,13 +3,13 @@ package dev.handover.archive.internal.maintenance;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.DamagedObjectException;
 import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveName;
 import dev.handover.archive.internal.format.EntryReader;
 import dev.handover.archive.internal.format.EntryWriter;
 import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.archive.internal.format.ObjectWriter;
-import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.replication.protocol.LogEntry;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * removes what the other keeps, because both prefer the longer object. Objects with the same entries are left to {@code
  * Duplicates}.
  */
-final class Merging {
+final class LogMerger {
     private static final long SMALL = 1 << 20;
     private static final int FEWEST = 16;
 
@@ -41,7 +41,7 @@ final class Merging {
      * @param unreadable names of objects that are left as they are; objects that cannot be read at present are added to
      *     it
      */
-    Merging(ArchiveStore store, KeyRing keys, ObjectWriter objects, Set<String> unreadable) {
+    LogMerger(ArchiveStore store, KeyRing keys, ObjectWriter objects, Set<String> unreadable) {
         this.unreadable = unreadable;
         this.store = store;
         this.keys = keys;
@@ -140,7 +140,7 @@ final class Merging {
                 }
             }
         } catch (NoSuchFileException e) {
-            throw new MergedMeanwhileException(log.name().toString(), e);
+            throw new ConcurrentMergeException(log.name().toString(), e);
         } catch (AccessDeniedException e) {
             throw new UnreadableException(log, e);
         }

@@ -1,15 +1,15 @@
 package dev.handover.archive.internal.maintenance;
 
+import dev.handover.GroupId;
+import dev.handover.NodeId;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.DamagedObjectException;
 import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveName;
 import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.archive.internal.format.ObjectWriter;
-import dev.handover.GroupId;
-import dev.handover.NodeId;
-import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -32,11 +32,11 @@ import org.slf4j.Logger;
  * that are kept longer, such as the log of a state machine without snapshots, are then encrypted again with the newest
  * key. Afterwards the old key can be removed, and a log message says when. One thread at a time.
  */
-public final class KeyRenewal {
+public final class KeyRotation {
     /** Returned by {@link #renew} if there is nothing to wait for. */
     static final long NEVER = Long.MAX_VALUE;
 
-    private static final Logger LOG = Loggers.of(KeyRenewal.class);
+    private static final Logger LOG = Loggers.of(KeyRotation.class);
     /** Limits for one call, because other groups wait for it. */
     private static final int MOST_HEADERS = 500;
 
@@ -50,14 +50,14 @@ public final class KeyRenewal {
     private final NodeId self;
     /** Names of keys, by name of the object. */
     private final Map<String, String> known = new HashMap<>();
-    /** Objects that cannot be read, which the inspection reports. */
+    /** Objects that cannot be read, which the scrubber reports. */
     private final Set<String> skipped = new HashSet<>();
 
     private final Set<String> told = new HashSet<>();
     /** Whether the last call of {@link #renew} has looked at all objects. */
     private boolean isComplete;
 
-    KeyRenewal(ArchiveStore store, KeyRing keys, Duration retention, GroupId group, NodeId self) {
+    KeyRotation(ArchiveStore store, KeyRing keys, Duration retention, GroupId group, NodeId self) {
         this.store = store;
         this.keys = keys;
         this.retentionMillis = retention.toMillis();
@@ -138,7 +138,7 @@ public final class KeyRenewal {
         try (ObjectReader in = new ObjectReader(object.name(), store.get(name), keys)) {
             String key = in.header().keyId();
             if (!key.isEmpty() && !keys.has(key)) {
-                skipped.add(name); // the trial of the keys reports it
+                skipped.add(name); // the key check reports it
                 return 0;
             }
             Stored renewed = objects.again(object.name(), in);
