@@ -7,7 +7,7 @@ import dev.handover.HouseRules;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
-    private static final String PROTOCOL = "dev.handover.replication.protocol";
+    private static final String PROTOCOL = "dev.handover.replication.protocol..";
     private final JavaClasses classes = HouseRules.productionClasses();
 
     @Test

@@ -1,5 +1,6 @@
 package dev.handover.replication.protocol;
 
+import dev.handover.replication.protocol.internal.state.InvariantViolation;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

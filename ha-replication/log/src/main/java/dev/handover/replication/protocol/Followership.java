@@ -2,6 +2,7 @@ package dev.handover.replication.protocol;
 
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
+import dev.handover.replication.protocol.internal.state.InvariantViolation;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;

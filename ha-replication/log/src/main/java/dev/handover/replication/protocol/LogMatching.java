@@ -1,5 +1,7 @@
 package dev.handover.replication.protocol;
 
+import dev.handover.replication.protocol.internal.state.InvariantViolation;
+import dev.handover.replication.protocol.internal.state.ReplicaLog;
 import java.util.ArrayList;
 import java.util.List;
 

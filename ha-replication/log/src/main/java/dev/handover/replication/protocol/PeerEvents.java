@@ -4,6 +4,7 @@ import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.VersionedConfiguration;
+import dev.handover.replication.protocol.internal.state.InvariantViolation;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 

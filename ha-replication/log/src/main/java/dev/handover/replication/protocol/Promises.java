@@ -2,6 +2,7 @@ package dev.handover.replication.protocol;
 
 import dev.handover.Configuration;
 import dev.handover.NodeId;
+import dev.handover.replication.protocol.internal.state.ReplicaLog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

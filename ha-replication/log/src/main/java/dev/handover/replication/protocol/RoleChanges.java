@@ -5,6 +5,7 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.Role;
 import dev.handover.coordination.VersionedConfiguration;
+import dev.handover.replication.protocol.internal.state.Fault;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package dev.handover.replication.protocol;
 
+import dev.handover.replication.protocol.internal.state.Results;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

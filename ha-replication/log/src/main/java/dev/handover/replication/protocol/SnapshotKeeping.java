@@ -1,5 +1,7 @@
 package dev.handover.replication.protocol;
 
+import dev.handover.replication.protocol.internal.state.InvariantViolation;
+
 /**
  * Keeps track of this replica's snapshots. Decides how much of the log is kept beside them, and what a received
  * snapshot does to the log.

@@ -3,6 +3,7 @@ package dev.handover.replication.protocol;
 import dev.handover.Configuration;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VersionedConfiguration;
+import dev.handover.replication.protocol.internal.state.Fault;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,7 @@ package dev.handover.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.replication.protocol.internal.state.ReplicaLog;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

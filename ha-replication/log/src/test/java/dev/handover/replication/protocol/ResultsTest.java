@@ -2,6 +2,7 @@ package dev.handover.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.replication.protocol.internal.state.Results;
 import java.util.Map;
 import java.util.TreeMap;
 import net.jqwik.api.ForAll;

@@ -15,6 +15,8 @@ import dev.handover.Configuration;
 import dev.handover.ReplicaId;
 import dev.handover.Role;
 import dev.handover.replication.protocol.RecoveredReplica.EpochStart;
+import dev.handover.replication.protocol.internal.state.EpochIndex;
+import dev.handover.replication.protocol.internal.state.InvariantViolation;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

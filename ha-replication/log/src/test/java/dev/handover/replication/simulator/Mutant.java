@@ -35,7 +35,8 @@ public final class Mutant {
     /**
      * One line that says what found it; empty if nothing did.
      *
-     * @param hunter class with a public static method {@code hunt(long, long)} that looks at the core it was loaded with
+     * @param hunter class with a public static method {@code hunt(long, long)} that looks at the core it was loaded
+     *     with
      */
     public static String hunt(Mutation mutation, String hunter, long first, long second)
             throws IOException, ReflectiveOperationException {
@@ -81,7 +82,10 @@ public final class Mutant {
         return mutation.startsWith("r15-") || mutation.startsWith("r23-") ? "simulator.PreferredLeaderStressTest" : "";
     }
 
-    /** The first method of a test class that does not pass on the mutant; empty if all pass. For rules that worlds with random faults try too rarely. */
+    /**
+     * The first method of a test class that does not pass on the mutant; empty if all pass. For rules that worlds with
+     * random faults try too rarely.
+     */
     private static String failing(Class<?> tests) throws ReflectiveOperationException {
         var constructor = tests.getDeclaredConstructor();
         constructor.setAccessible(true);
@@ -103,12 +107,13 @@ public final class Mutant {
         Path sources = Files.createDirectories(home.resolve("src"));
         Path classes = Files.createDirectories(home.resolve("classes"));
         List<Path> files = new ArrayList<>();
-        try (Stream<Path> originals = Files.list(mutation.sources())) {
-            for (Path original : originals.sorted().toList()) {
-                String name = original.getFileName().toString();
+        try (Stream<Path> originals = Files.walk(mutation.sources())) {
+            for (Path original : originals.filter(Files::isRegularFile).sorted().toList()) {
+                Path name = mutation.sources().relativize(original);
                 String text = Files.readString(original);
                 Path copy = sources.resolve(name);
-                Files.writeString(copy, name.equals(mutation.file()) ? mutation.applyTo(text) : text);
+                Files.createDirectories(copy.getParent());
+                Files.writeString(copy, name.equals(Path.of(mutation.file())) ? mutation.applyTo(text) : text);
                 files.add(copy);
             }
         }

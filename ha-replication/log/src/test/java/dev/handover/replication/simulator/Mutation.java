@@ -48,7 +48,7 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "R4",
                     "r4-installed-not-durable",
                     "counts the old log's end as durable while a snapshot takes its place",
-                    "ReplicaLog.java",
+                    "internal/state/ReplicaLog.java",
                     "        durableIndex = 0; // nothing of the new log is durable until this write is\n",
                     ""),
             new Mutation(
@@ -153,7 +153,7 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "R7",
                     "r7-policy-leads-on",
                     "goes on leading while its own disk does nothing",
-                    "OwnDisk.java",
+                    "internal/state/OwnDisk.java",
                     "return stoodStillNanos() > patienceNanos",
                     "return stoodStillNanos() < 0 && 0 < patienceNanos"),
             new Mutation(
@@ -287,7 +287,7 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "R16",
                     "r16-lease-restarted-granter",
                     "does not wait for grants that an earlier process of its own may have given",
-                    "Grants.java",
+                    "internal/state/Grants.java",
                     "return given.isEmpty() && forgottenLapsed;",
                     "return given.isEmpty();"),
             new Mutation(
@@ -315,7 +315,7 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "R16",
                     "r16-lease-late-goodbye",
                     "takes a goodbye for one of every epoch",
-                    "Grants.java",
+                    "internal/state/Grants.java",
                     "if (grant != null && grant.epoch <= epoch) {",
                     "if (grant != null) {"),
             new Mutation(

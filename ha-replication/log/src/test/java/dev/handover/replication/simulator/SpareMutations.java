@@ -190,7 +190,7 @@ public final class SpareMutations {
                     "R26",
                     "r26-spare-grants-forgotten",
                     "promises without the grants of its earlier process",
-                    "Grants.java",
+                    "internal/state/Grants.java",
                     "long remaining = mayHaveForgotten ? periodNanos - (now - startedNanos) : 0;",
                     "long remaining = 0;"),
             new Mutation(

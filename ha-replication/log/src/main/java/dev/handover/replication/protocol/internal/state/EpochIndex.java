@@ -1,40 +1,40 @@
-package dev.handover.replication.protocol;
+package dev.handover.replication.protocol.internal.state;
 
 import dev.handover.replication.protocol.RecoveredReplica.EpochStart;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Maps each index of the log to its epoch. Only the positions at which the epoch changes are stored. */
-final class EpochIndex {
+public final class EpochIndex {
     /** Result for an index after the end of the log: there is no such entry. */
-    static final long NONE = -1;
+    public static final long NONE = -1;
     /**
      * Result for an index before the entry that precedes the log. Unlike {@link #NONE}, it does not mean that there is
      * no such entry, only that its epoch is unknown.
      */
-    static final long UNKNOWN = -2;
+    public static final long UNKNOWN = -2;
 
     private final List<EpochStart> starts;
     private long firstIndex;
     private long lastIndex;
 
     /** If the log begins after index 1, the first element of {@code starts} describes the entry before the log. */
-    EpochIndex(List<EpochStart> starts, long firstIndex, long lastIndex) {
+    public EpochIndex(List<EpochStart> starts, long firstIndex, long lastIndex) {
         this.starts = new ArrayList<>(starts);
         this.firstIndex = firstIndex;
         this.lastIndex = lastIndex;
     }
 
     /** Returns the first index that the log holds, or would hold. The epoch of the entry before it is known, too. */
-    long firstIndex() {
+    public long firstIndex() {
         return firstIndex;
     }
 
-    long lastIndex() {
+    public long lastIndex() {
         return lastIndex;
     }
 
-    long lastEpoch() {
+    public long lastEpoch() {
         return starts.isEmpty() ? 0 : starts.get(starts.size() - 1).epoch();
     }
 
@@ -42,7 +42,7 @@ final class EpochIndex {
      * Returns the epoch of the entry at {@code index}. For index 0 of a log that begins at index 1, this is 0. For an
      * unknown entry it is {@link #NONE} or {@link #UNKNOWN}.
      */
-    long epochAt(long index) {
+    public long epochAt(long index) {
         if (index > lastIndex) {
             return NONE;
         }
@@ -57,7 +57,7 @@ final class EpochIndex {
         return 0;
     }
 
-    void append(long index, long epoch) {
+    public void append(long index, long epoch) {
         if (index != lastIndex + 1) {
             throw new InvariantViolation("entry " + index + " does not follow the end of the log at " + lastIndex);
         }
@@ -71,7 +71,7 @@ final class EpochIndex {
         lastIndex = index;
     }
 
-    void truncateFrom(long index) {
+    public void truncateFrom(long index) {
         lastIndex = Math.min(lastIndex, index - 1);
         while (!starts.isEmpty() && starts.get(starts.size() - 1).index() > lastIndex) {
             starts.remove(starts.size() - 1);
@@ -79,7 +79,7 @@ final class EpochIndex {
     }
 
     /** Forgets everything before {@code newFirstIndex}, except the epoch of the entry just before it. */
-    void compact(long newFirstIndex) {
+    public void compact(long newFirstIndex) {
         long epoch = epochAt(newFirstIndex - 1);
         if (newFirstIndex <= firstIndex || epoch < 0) {
             throw new InvariantViolation(
@@ -102,7 +102,7 @@ final class EpochIndex {
      * Returns the greatest index at or below {@code index} whose epoch is known and not above {@code epoch}; 0 if there
      * is none.
      */
-    long lastNotAbove(long index, long epoch) {
+    public long lastNotAbove(long index, long epoch) {
         long limit = Math.min(index, lastIndex);
         for (int i = starts.size() - 1; i >= 0; i--) {
             EpochStart start = starts.get(i);

@@ -1,12 +1,13 @@
-package dev.handover.replication.protocol;
+package dev.handover.replication.protocol.internal.state;
 
+import dev.handover.replication.protocol.Event;
 import java.util.function.LongSupplier;
 
 /**
  * What a replica knows about its own disk: for how long it has completed nothing (R7, R23), and whether it has room for
  * further writes (R15).
  */
-final class OwnDisk {
+public final class OwnDisk {
     private final ReplicaLog log;
     private final long patienceNanos;
     private final LongSupplier now;
@@ -18,14 +19,14 @@ final class OwnDisk {
     private boolean lacksRoom;
     private long lacksRoomSinceNanos;
 
-    OwnDisk(ReplicaLog log, long patienceNanos, LongSupplier now) {
+    public OwnDisk(ReplicaLog log, long patienceNanos, LongSupplier now) {
         this.log = log;
         this.patienceNanos = patienceNanos;
         this.now = now;
     }
 
     /** Time has passed. After a pause of this process, earlier measurements do not count. */
-    void tick(boolean paused) {
+    public void tick(boolean paused) {
         long first = log.firstPendingWrite();
         if (first == 0 || first != waitedForWrite || paused) {
             waitedForWrite = first;
@@ -34,7 +35,7 @@ final class OwnDisk {
     }
 
     /** Returns for how long the disk has completed nothing although a write waits. */
-    long stoodStillNanos() {
+    public long stoodStillNanos() {
         long first = log.firstPendingWrite();
         return first == 0 || first != waitedForWrite ? 0 : now.getAsLong() - waitedSinceNanos;
     }
@@ -43,11 +44,11 @@ final class OwnDisk {
      * R7, R15: returns whether the disk has completed nothing for longer than any member may. Another replica should
      * then lead.
      */
-    boolean standsStill() {
+    public boolean standsStill() {
         return stoodStillNanos() > patienceNanos;
     }
 
-    void room(Event.DiskRoom event) {
+    public void room(Event.DiskRoom event) {
         if (lacksRoom == event.there()) {
             lacksRoom = !event.there();
             lacksRoomSinceNanos = now.getAsLong();
@@ -55,12 +56,12 @@ final class OwnDisk {
     }
 
     /** Returns whether there is no room for much more. A leader then accepts no commands. */
-    boolean lacksRoom() {
+    public boolean lacksRoom() {
         return lacksRoom;
     }
 
     /** Returns for how long there has been no room; 0 if there is. */
-    long lacksRoomForNanos() {
+    public long lacksRoomForNanos() {
         return lacksRoom ? now.getAsLong() - lacksRoomSinceNanos : 0;
     }
 }

@@ -1,20 +1,20 @@
-package dev.handover.replication.protocol;
+package dev.handover.replication.protocol.internal.state;
 
 import org.jspecify.annotations.Nullable;
 
 /** Stops the replica permanently, from wherever a problem is detected. The message is for the operator. */
-final class Fault extends RuntimeException {
+public final class Fault extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    final String why;
+    public final String why;
 
-    Fault(String why) {
+    public Fault(String why) {
         super(why);
         this.why = why;
     }
 
     /** Throws a fault if there is a reason. */
-    static void throwIf(@Nullable String reason) {
+    public static void throwIf(@Nullable String reason) {
         if (reason != null) {
             throw new Fault(reason);
         }

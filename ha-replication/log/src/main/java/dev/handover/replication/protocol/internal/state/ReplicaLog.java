@@ -1,5 +1,9 @@
-package dev.handover.replication.protocol;
+package dev.handover.replication.protocol.internal.state;
 
+import dev.handover.replication.protocol.Effect;
+import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.RecoveredReplica;
+import dev.handover.replication.protocol.SnapshotPosition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,7 +16,7 @@ import java.util.UUID;
  * The log as the protocol core knows it: the epoch of every index, the newest entries, and how much is durable. Writes
  * are numbered, and the disk executes them in order, so one number shows which of them are durable.
  */
-final class ReplicaLog {
+public final class ReplicaLog {
     /** What is durable as soon as this write is. */
     private record Pending(long writeId, long lastIndex, long epoch) {}
 
@@ -41,7 +45,7 @@ final class ReplicaLog {
     private long lastWriteId;
     private long lastTimestamp;
 
-    ReplicaLog(RecoveredReplica recovered, long tailBytesLimit, List<Effect> effects) {
+    public ReplicaLog(RecoveredReplica recovered, long tailBytesLimit, List<Effect> effects) {
         this.tailBytesLimit = tailBytesLimit;
         this.effects = effects;
         epochs = new EpochIndex(recovered.epochs(), recovered.firstIndex(), recovered.lastIndex());
@@ -51,44 +55,44 @@ final class ReplicaLog {
     }
 
     /** See {@link EpochIndex#firstIndex}. */
-    long firstIndex() {
+    public long firstIndex() {
         return epochs.firstIndex();
     }
 
-    long lastIndex() {
+    public long lastIndex() {
         return epochs.lastIndex();
     }
 
-    long lastEpoch() {
+    public long lastEpoch() {
         return epochs.lastEpoch();
     }
 
     /** See {@link EpochIndex#epochAt}. */
-    long epochAt(long index) {
+    public long epochAt(long index) {
         return epochs.epochAt(index);
     }
 
     /** See {@link EpochIndex#lastNotAbove}. */
-    long lastNotAbove(long index, long epoch) {
+    public long lastNotAbove(long index, long epoch) {
         return epochs.lastNotAbove(index, epoch);
     }
 
     /** Returns the index up to which everything is on disk. */
-    long durableIndex() {
+    public long durableIndex() {
         return durableIndex;
     }
 
     /** Returns the highest epoch whose adoption is on disk (R2). */
-    long durableEpoch() {
+    public long durableEpoch() {
         return durableEpoch;
     }
 
-    long lastTimestamp() {
+    public long lastTimestamp() {
         return lastTimestamp;
     }
 
     /** Appends entries, also on disk. */
-    void append(List<LogEntry> entries) {
+    public void append(List<LogEntry> entries) {
         for (LogEntry entry : entries) {
             epochs.append(entry.index(), entry.epoch());
             tail.add(entry);
@@ -100,7 +104,7 @@ final class ReplicaLog {
     }
 
     /** Removes the entry at {@code fromIndex} and everything after it, also on disk. */
-    void truncateFrom(long fromIndex) {
+    public void truncateFrom(long fromIndex) {
         epochs.truncateFrom(fromIndex);
         while (tail.size() > tailHead && tail.get(tail.size() - 1).index() >= fromIndex) {
             tailBytes -= tail.remove(tail.size() - 1).size();
@@ -116,7 +120,7 @@ final class ReplicaLog {
     }
 
     /** Removes the entries before {@code firstIndex}, which a snapshot contains, also on disk. */
-    void compact(long firstIndex) {
+    public void compact(long firstIndex) {
         epochs.compact(firstIndex);
         while (tailHead < tail.size() && tail.get(tailHead).index() < firstIndex) {
             tailBytes -= tail.get(tailHead).size();
@@ -126,7 +130,7 @@ final class ReplicaLog {
     }
 
     /** Replaces the whole log by a snapshot that lies after its end or contradicts it, also on disk. */
-    void reset(SnapshotPosition position) {
+    public void reset(SnapshotPosition position) {
         epochs.reset(position.index(), position.epoch());
         tail.clear();
         given = List.of();
@@ -144,7 +148,7 @@ final class ReplicaLog {
     }
 
     /** Requests that the adopted epoch is written to disk. */
-    void writeState(UUID lineage, long highestEpoch) {
+    public void writeState(UUID lineage, long highestEpoch) {
         lastWriteId++;
         pending.add(new Pending(lastWriteId, lastIndex(), highestEpoch));
         effects.add(new Effect.WriteState(lastWriteId, lineage, highestEpoch));
@@ -163,7 +167,7 @@ final class ReplicaLog {
         return first == null ? 0 : first.writeId;
     }
 
-    void persisted(long writeId) {
+    public void persisted(long writeId) {
         while (!pending.isEmpty() && pending.getFirst().writeId <= writeId) {
             Pending write = pending.removeFirst();
             durableIndex = Math.max(durableIndex, write.lastIndex);
@@ -177,7 +181,7 @@ final class ReplicaLog {
      * @return at least one entry, up to {@code toIndex} and about {@code maxBytes}; empty if the one at
      *     {@code fromIndex} is no longer in memory
      */
-    List<LogEntry> entries(long fromIndex, long toIndex, long maxBytes) {
+    public List<LogEntry> entries(long fromIndex, long toIndex, long maxBytes) {
         int size = tail.size();
         if (tailHead == size || tail.get(tailHead).index() > fromIndex) {
             return List.of();
@@ -205,7 +209,7 @@ final class ReplicaLog {
      * Sets how many bytes of entries may stay in memory. What exceeds this is removed if it is durable and not after
      * {@code index}.
      */
-    void limitTail(long bytes, long index) {
+    public void limitTail(long bytes, long index) {
         tailBytesLimit = bytes;
         forgetUpTo(index);
         if (tail.isEmpty()) {
@@ -218,7 +222,7 @@ final class ReplicaLog {
      * Removes the oldest entries from memory while there are too many. Only durable entries up to {@code index} are
      * removed.
      */
-    void forgetUpTo(long index) {
+    public void forgetUpTo(long index) {
         long limit = Math.min(index, durableIndex);
         while (tailBytes > tailBytesLimit
                 && tailHead < tail.size()
@@ -236,13 +240,13 @@ final class ReplicaLog {
      * Returns the index up to which the core keeps no entry in memory and the disk has completed the writes of all
      * entries.
      */
-    long forgottenIndex() {
+    public long forgottenIndex() {
         long kept = tailHead < tail.size() ? tail.get(tailHead).index() : lastIndex() + 1;
         return Math.min(kept - 1, durableIndex);
     }
 
     /** Returns whether fetched entries are those of this log, from {@code fromIndex} on. */
-    boolean matches(long fromIndex, List<LogEntry> entries) {
+    public boolean matches(long fromIndex, List<LogEntry> entries) {
         long index = fromIndex;
         for (LogEntry entry : entries) {
             if (entry.index() != index || entry.epoch() != epochAt(index)) {

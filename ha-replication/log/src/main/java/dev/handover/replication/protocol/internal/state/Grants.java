@@ -1,6 +1,7 @@
-package dev.handover.replication.protocol;
+package dev.handover.replication.protocol.internal.state;
 
 import dev.handover.ReplicaId;
+import dev.handover.replication.protocol.RecoveredReplica;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -12,7 +13,7 @@ import java.util.TreeMap;
  * in-sync set, its successor included. With a spare member, those of one other member count, too (R26). Grants outlive
  * roles and epochs. They end early only when their holder reports that it has stopped leading.
  */
-final class Grants {
+public final class Grants {
     private record Grant(long epoch, long untilNanos) {}
 
     private final Map<ReplicaId, Grant> given = new TreeMap<>();
@@ -21,22 +22,22 @@ final class Grants {
 
     private long startedNanos;
 
-    Grants(RecoveredReplica recovered) {
+    public Grants(RecoveredReplica recovered) {
         mayHaveForgotten = recovered.lineage() != null;
     }
 
     /** The process has started. */
-    void started(long now) {
+    public void started(long now) {
         startedNanos = now;
     }
 
-    void give(ReplicaId leader, long epoch, long untilNanos) {
+    public void give(ReplicaId leader, long epoch, long untilNanos) {
         Grant before = given.get(leader);
         given.put(leader, new Grant(epoch, before == null ? untilNanos : Math.max(before.untilNanos, untilNanos)));
     }
 
     /** The leader has reported that it no longer answers reads in this epoch or earlier ones. */
-    void released(ReplicaId leader, long epoch) {
+    public void released(ReplicaId leader, long epoch) {
         Grant grant = given.get(leader);
         if (grant != null && grant.epoch <= epoch) { // it may have become leader again, and the message may be late
             given.remove(leader);
@@ -48,14 +49,14 @@ final class Grants {
      *
      * @param periodNanos lease period of the group's configuration, for which grants of an earlier process may be valid
      */
-    boolean lapsed(long now, long periodNanos) {
+    public boolean lapsed(long now, long periodNanos) {
         given.values().removeIf(grant -> now >= grant.untilNanos);
         boolean forgottenLapsed = !mayHaveForgotten || now - startedNanos >= periodNanos; // R16
         return given.isEmpty() && forgottenLapsed;
     }
 
     /** Returns for how much longer a leader may rely on a grant of this replica; 0 if all have {@link #lapsed}. */
-    long remainingNanos(long now, long periodNanos) {
+    public long remainingNanos(long now, long periodNanos) {
         long remaining = mayHaveForgotten ? periodNanos - (now - startedNanos) : 0;
         for (Grant grant : given.values()) {
             remaining = Math.max(remaining, grant.untilNanos - now);

@@ -1,4 +1,4 @@
-package dev.handover.replication.protocol;
+package dev.handover.replication.protocol.internal.state;
 
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * removed from the front, so there is usually no search, and no object for each command. Results are found in whatever
  * order they arrived.
  */
-final class Results {
+public final class Results {
     private static final int INITIAL = 8;
 
     private long[] sequences = new long[INITIAL];
@@ -19,17 +19,17 @@ final class Results {
 
     private int size;
 
-    int size() {
+    public int size() {
         return size;
     }
 
-    byte @Nullable [] get(long sequence) {
+    public byte @Nullable [] get(long sequence) {
         int at = firstNotBelow(sequence);
         return at < size && sequences[place(at)] == sequence ? results[place(at)] : null;
     }
 
     /** Adds a result. There must be none for this sequence. */
-    void put(long sequence, byte[] result) {
+    public void put(long sequence, byte[] result) {
         if (size == sequences.length) {
             grow();
         }
@@ -44,7 +44,7 @@ final class Results {
     }
 
     /** Removes all results of lower sequences. */
-    void forgetBelow(long sequence) {
+    public void forgetBelow(long sequence) {
         while (size > 0 && sequences[first] < sequence) {
             results[first] = null;
             first = place(1);
@@ -52,7 +52,7 @@ final class Results {
         }
     }
 
-    SortedMap<Long, byte[]> copy() {
+    public SortedMap<Long, byte[]> copy() {
         TreeMap<Long, byte[]> copy = new TreeMap<>();
         for (int i = 0; i < size; i++) {
             byte[] result = results[place(i)];
