@@ -38,11 +38,11 @@ public final class SiteLink {
 
     private final LinkState state;
     private final boolean second;
-    private final Following following;
-    private final Copying copying;
+    private final LeaderProxy leaderProxy;
+    private final LogCopier copier;
     private final Completeness completeness;
-    private final Supplying supplying;
-    private final Beginning beginning;
+    private final CopyServer copyServer;
+    private final SitePromotion promotion;
     private final GivingWay givingWay;
     private final ForkPoint parting;
     /** W7: nodes of this site whose question is answered when the log is durable. */
@@ -67,11 +67,11 @@ public final class SiteLink {
             boolean second) {
         this.second = second;
         state = new LinkState(host, core, self, options, List.copyOf(others), this::report);
-        following = new Following(state);
-        copying = new Copying(state, following);
+        leaderProxy = new LeaderProxy(state);
+        copier = new LogCopier(state, leaderProxy);
         completeness = new Completeness(state);
-        supplying = new Supplying(state);
-        beginning = new Beginning(state, copying);
+        copyServer = new CopyServer(state);
+        promotion = new SitePromotion(state, copier);
         givingWay = new GivingWay(state);
         parting = new ForkPoint(state);
     }
@@ -120,7 +120,7 @@ public final class SiteLink {
                 state.lastEpoch(),
                 core.lastTimestamp(),
                 core.commitIndex(),
-                core.durableIndex() == core.lastIndex() && !copying.installs(),
+                core.durableIndex() == core.lastIndex() && !copier.installs(),
                 !state.options.learner() && !now.isRemoved(state.self.node()),
                 state.host.storeAnswers(),
                 state.options.minInSync(),
@@ -144,7 +144,7 @@ public final class SiteLink {
 
     /** Returns why this replica cannot copy, with the remedy; empty if it can, or need not. */
     public String blocked() {
-        return copying.blocked();
+        return copier.blocked();
     }
 
     /** Does what is due. Each part may change the role of the core, or stop it. */
@@ -153,12 +153,12 @@ public final class SiteLink {
             switching.tick();
             switching = switching.hasEnded() ? null : switching;
         }
-        beginning.tick();
+        promotion.tick();
         whileRunning(givingWay::tick);
         whileRunning(parting::tick);
-        whileRunning(following::tick);
+        whileRunning(leaderProxy::tick);
         whileRunning(this::copy);
-        whileRunning(supplying::tick);
+        whileRunning(copyServer::tick);
         whileRunning(this::tell);
     }
 
@@ -170,11 +170,11 @@ public final class SiteLink {
 
     private void copy() {
         if (state.follows()) {
-            copying.tick();
+            copier.tick();
             LinkState.Heard leader = state.leader();
-            completeness.tick(copying.agreed() != null && leader != null && isCopied(leader.report()) ? leader : null);
+            completeness.tick(copier.agreed() != null && leader != null && isCopied(leader.report()) ? leader : null);
         } else {
-            copying.reset();
+            copier.reset();
             completeness.reset();
         }
     }
@@ -190,7 +190,7 @@ public final class SiteLink {
             askedNanos = state.now();
             state.askAll();
         }
-        if (!freezers.isEmpty() && state.core.durableIndex() == state.core.lastIndex() && !copying.installs()) {
+        if (!freezers.isEmpty() && state.core.durableIndex() == state.core.lastIndex() && !copier.installs()) {
             freezers.forEach((mate, id) -> state.host.send(mate, new Tell(id, report())));
             freezers.clear();
         }
@@ -199,7 +199,7 @@ public final class SiteLink {
     /** Handles that the connection with a node of the other site was made or lost. */
     public void connectionChanged(NodeId node) {
         askedNanos = LinkState.NEVER;
-        copying.connectionChanged(node);
+        copier.connectionChanged(node);
     }
 
     /** Handles a message from a node of either site. */
@@ -211,9 +211,9 @@ public final class SiteLink {
         } else if (state.others.contains(from)) {
             fromOtherSite(from, message);
         } else if (message instanceof Tell tell) {
-            beginning.answered(from, tell);
+            promotion.answered(from, tell);
         } else if (message instanceof Ask ask && ask.wish() == Wish.FREEZE) {
-            copying.freeze();
+            copier.freeze();
             freezers.put(from, ask.id());
         } else if (message instanceof Ask ask) {
             state.host.send(from, new Tell(ask.id(), report()));
@@ -228,16 +228,16 @@ public final class SiteLink {
             Report own = report();
             state.host.send(from, new Tell(ask.id(), own));
             if (ask.wish() == Wish.PROOF && own.serves()) {
-                supplying.prove(from, ask.id());
+                copyServer.prove(from, ask.id());
             }
         } else if (message instanceof Tell tell) {
             heard(from, tell.report());
         } else if (message instanceof SiteMessage.Pull || message instanceof SiteMessage.PullChunk) {
-            supplying.asked(from, message);
+            copyServer.asked(from, message);
         } else if (state.follows() && message instanceof SiteMessage.Proof proof) {
-            completeness.proven(proof, copying.agreed());
+            completeness.proven(proof, copier.agreed());
         } else if (state.follows()) {
-            copying.answered(from, message);
+            copier.answered(from, message);
             whileRunning(this::copy);
         }
     }
@@ -252,7 +252,7 @@ public final class SiteLink {
         if (state.follows() && message instanceof Message.ReadIndexRequest request) {
             completeness.requested(request);
         } else if (state.follows() && message instanceof Message.SnapshotAck ack) {
-            copying.acknowledged(ack);
+            copier.acknowledged(ack);
         }
     }
 
@@ -277,7 +277,7 @@ public final class SiteLink {
 
     /** W7: returns what a take-over can lose; fails with {@link IllegalArgumentException} if it would be refused. */
     public CompletableFuture<Loss> plan() {
-        return whileFollowing(beginning::plan);
+        return whileFollowing(promotion::plan);
     }
 
     /**
@@ -287,7 +287,7 @@ public final class SiteLink {
      * @return fails with {@link IllegalArgumentException} if nothing was changed
      */
     public CompletableFuture<Loss> takeOver(long shownIndex) {
-        return whileFollowing(() -> beginning.takeOver(shownIndex));
+        return whileFollowing(() -> promotion.takeOver(shownIndex));
     }
 
     private CompletableFuture<Loss> whileFollowing(Supplier<CompletableFuture<Loss>> request) {

@@ -3,13 +3,14 @@
  *
  * W1 Founding. A site creates a group only after the other site has answered that it has none (`Turns`, and the node).
  * W2 Copying. Only committed entries are copied, and only from the turn before the own one. A confirmed read index of
- *    the other site's leader proves until when a copy is complete (`Copying`, `Excerpts`, `Completeness`).
- * W3 Another history. A copy whose last entry the other site lacks is kept, and copying is blocked (`Copying`).
- * W4 Formats. Feature level and skipped entries are stored here before the entries that need them (`Following`).
+ *    the other site's leader proves until when a copy is complete (`LogCopier`, `Excerpts`, `Completeness`).
+ * W3 Another history. A copy whose last entry the other site lacks is kept, and copying is blocked (`LogCopier`).
+ * W4 Formats. Feature level and skipped entries are stored here before the entries that need them (`LeaderProxy`).
  * W5 Switch. The leader stops at an end that the other site holds durably, gives the group away by compare-and-set, and
  *    serves nothing until it knows the outcome (`SiteSwitch`).
- * W6 Beginning. A replica that holds the end of a group that was given to its site in this turn leads (`Beginning`).
- * W7 Take-over. After a person's confirmation, the replica with the most recent log leads (`Beginning`).
+ * W6 Beginning. A replica that holds the end of a group that was given to its site in this turn leads
+ *    (`SitePromotion`).
+ * W7 Take-over. After a person's confirmation, the replica with the most recent log leads (`SitePromotion`).
  * W8 Giving way. A site that hears the other one serve in a later turn serves nothing, and follows with a new log
  *    (`GivingWay`).
  * W9 Return. After all its replicas were away, a site waits up to ten seconds for the other one's answer (`GivingWay`).

@@ -53,7 +53,7 @@ record LoadedLog(
             OpeningListener listener,
             Start<T> start)
             throws IOException {
-        Opening opening = new Opening(listener);
+        OpeningProgress opening = new OpeningProgress(listener);
         Path parent = directory.getParent();
         if (parent != null && group.value().equals(String.valueOf(directory.getFileName()))) {
             FileSystemRules.current().checkName(parent, group.value());
@@ -111,7 +111,7 @@ record LoadedLog(
             Path named,
             @Nullable String damage,
             Resources resources,
-            Opening opening)
+            OpeningProgress opening)
             throws IOException {
         LogIdentity identity = LogIdentity.read(home.disk(), home.log());
         identity.check(home.directory(), group, node);

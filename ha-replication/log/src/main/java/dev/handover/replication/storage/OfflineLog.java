@@ -75,7 +75,7 @@ public final class OfflineLog implements Closeable {
         try {
             identity = LogIdentity.read(Disk.REAL, log);
             state = StateFile.read(Disk.REAL, log);
-            Opening opening = new Opening(warnings);
+            OpeningProgress opening = new OpeningProgress(warnings);
             HeldBack heldBack = new JournalReader().read(Disk.REAL, named, identity.logId(), state.journal());
             recovery = new Recovery(Disk.REAL, log, identity, state, heldBack, opening);
             opened.add(recovery.files);
@@ -97,7 +97,7 @@ public final class OfflineLog implements Closeable {
         reader = new LogReader(recovery.files, recovery.index, identity.salt());
     }
 
-    private SnapshotChoice chosenIfAny(SnapshotFiles found, Opening opening) throws IOException {
+    private SnapshotChoice chosenIfAny(SnapshotFiles found, OpeningProgress opening) throws IOException {
         try {
             return SnapshotChoice.of(found, recovery, state, opening);
         } catch (DamagedLogException e) {

@@ -34,7 +34,7 @@ final class Recovery {
     private final UUID logId;
     private final StateFile.State state;
     private final LogStart start;
-    private final Opening opening;
+    private final OpeningProgress opening;
     private final RecordHeader header;
     private final HeldBack heldBack;
     private final List<Segment> segments = new ArrayList<>();
@@ -59,7 +59,7 @@ final class Recovery {
             LogIdentity identity,
             StateFile.State state,
             HeldBack heldBack,
-            Opening opening) {
+            OpeningProgress opening) {
         this.disk = disk;
         this.heldBack = heldBack;
         this.files = new SegmentFiles(disk, heldBack);

@@ -52,7 +52,7 @@ final class SnapshotFiles implements SnapshotStore {
     }
 
     /** Lists the files. An invalid one is set aside and reported to {@code opening}. The content is not read yet. */
-    static SnapshotFiles open(Disk disk, Path log, UUID logId, StorageOptions options, Opening opening)
+    static SnapshotFiles open(Disk disk, Path log, UUID logId, StorageOptions options, OpeningProgress opening)
             throws IOException {
         Path directory = log.resolve(DIRECTORY);
         if (!Files.exists(directory)) {
@@ -68,12 +68,12 @@ final class SnapshotFiles implements SnapshotStore {
     }
 
     /** Lists the files like {@link #open}, for a log that must not be changed. */
-    static SnapshotFiles look(Disk disk, Path log, UUID logId, Opening opening) throws IOException {
+    static SnapshotFiles look(Disk disk, Path log, UUID logId, OpeningProgress opening) throws IOException {
         SnapshotFiles files = new SnapshotFiles(disk, log.resolve(DIRECTORY), logId, StorageOptions.defaults());
         return Files.exists(files.directory) ? files.list(opening) : files;
     }
 
-    private SnapshotFiles list(Opening opening) throws IOException {
+    private SnapshotFiles list(OpeningProgress opening) throws IOException {
         for (Path path : named(COMPLETE, TAKING)) {
             if (path.toString().endsWith(TAKING)) {
                 remove(path);
@@ -141,7 +141,7 @@ final class SnapshotFiles implements SnapshotStore {
     }
 
     /** Returns whether all of the content is valid. If not, the snapshot is set aside and is no longer in the list. */
-    boolean verify(SnapshotInfo info, Opening opening) throws IOException {
+    boolean verify(SnapshotInfo info, OpeningProgress opening) throws IOException {
         Path path = path(info, COMPLETE);
         String wrong;
         try (SnapshotReader reader = new SnapshotReader(disk, path, info)) {
@@ -156,7 +156,7 @@ final class SnapshotFiles implements SnapshotStore {
         return wrong.isEmpty();
     }
 
-    private void setAside(Path path, String wrong, Opening opening) throws IOException {
+    private void setAside(Path path, String wrong, OpeningProgress opening) throws IOException {
         String name = path.getFileName().toString();
         Path aside = path.resolveSibling(name.substring(0, name.length() - COMPLETE.length()) + DAMAGED);
         disk.rename(path, aside);

@@ -70,7 +70,7 @@ final class SnapshotReader implements SnapshotSource {
     }
 
     /** Reads everything, and returns what is wrong. The result is empty if the snapshot is valid. */
-    synchronized String verify(Opening opening) throws IOException {
+    synchronized String verify(OpeningProgress opening) throws IOException {
         CRC32C content = new CRC32C();
         for (long at = 0; at < info.bytes(); at += SnapshotBlock.CAPACITY) {
             long number = at / SnapshotBlock.CAPACITY;

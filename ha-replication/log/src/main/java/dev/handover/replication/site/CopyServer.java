@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** W2: answers the nodes of the other site that copy from this replica. Each has one question at a time. */
-final class Supplying {
+final class CopyServer {
     /** An answer without entries is sent after this time. */
     private static final long WAIT_NANOS = millis(500);
     /** Least time between two answers to a near site, which would otherwise get a message for each commit. */
@@ -27,7 +27,7 @@ final class Supplying {
     private final LinkState state;
     private final Map<NodeId, Asker> askers = new TreeMap<>();
 
-    Supplying(LinkState state) {
+    CopyServer(LinkState state) {
         this.state = state;
     }
 

@@ -1,7 +1,7 @@
 package dev.handover.replication.storage;
 
 /** Counts what is read while a log is opened, for an {@link OpeningListener}. */
-final class Opening {
+final class OpeningProgress {
     private static final long STEP = 16L << 20;
 
     private final OpeningListener listener;
@@ -9,7 +9,7 @@ final class Opening {
     private long done;
     private long told;
 
-    Opening(OpeningListener listener) {
+    OpeningProgress(OpeningListener listener) {
         this.listener = listener;
     }
 

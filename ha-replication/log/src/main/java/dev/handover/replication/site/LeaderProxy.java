@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Plays the leader {@code other-site} towards the core, and keeps the configuration of a following site up to date with
  * the other one's (W4).
  */
-final class Following {
+final class LeaderProxy {
     private static final long AGAIN_NANOS = millis(500);
 
     private final LinkState state;
@@ -24,7 +24,7 @@ final class Following {
     private long beatNanos = LinkState.NEVER;
     private long updatedNanos = LinkState.NEVER;
 
-    Following(LinkState state) {
+    LeaderProxy(LinkState state) {
         this.state = state;
     }
 

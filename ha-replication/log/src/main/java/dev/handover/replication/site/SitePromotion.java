@@ -12,19 +12,19 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** Makes a following site lead: by itself after a switch (W6), or after a person's decision (W7). */
-final class Beginning {
+final class SitePromotion {
     private static final long AGAIN_NANOS = millis(1000);
     /** A take-over is refused if a leader of the other site was heard within this time. */
     private static final long SILENCE_MILLIS = 5000;
 
     private final LinkState state;
-    private final Copying copying;
+    private final LogCopier copier;
     private final List<Survey> surveys = new ArrayList<>();
     private long triedNanos = LinkState.NEVER;
 
-    Beginning(LinkState state, Copying copying) {
+    SitePromotion(LinkState state, LogCopier copier) {
         this.state = state;
-        this.copying = copying;
+        this.copier = copier;
     }
 
     void answered(NodeId mate, SiteMessage.Tell tell) {
@@ -84,7 +84,7 @@ final class Beginning {
     CompletableFuture<Loss> takeOver(long shownIndex) {
         return plan().thenCompose(
                         allowed -> { // a take-over that is refused anyway does not interrupt the copying
-                            copying.freeze();
+                            copier.freeze();
                             return survey(true);
                         })
                 .thenCompose(found -> {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /** Simulates sequences around snapshots that random faults rarely produce. */
-class CopyingTest {
+class LogCopierTest {
     private final SiteWorld world = new SiteWorld(1);
 
     @Test

@@ -12,7 +12,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** W2, W3: copies the committed entries of the other site, or its snapshot, with one question at a time. */
-final class Copying {
+final class LogCopier {
     private static final long PATIENCE_NANOS = millis(10_000);
     private static final long BLOCKED_NANOS = millis(1000);
     private static final long AGAIN_NANOS = millis(50);
@@ -33,7 +33,7 @@ final class Copying {
     private record Copied(NodeId node, SnapshotInfo info, long movedNanos, Stage stage) {}
 
     private final LinkState state;
-    private final Following following;
+    private final LeaderProxy leaderProxy;
     private @Nullable Asked asked;
     private @Nullable Copied snapshot;
     private long notBeforeNanos;
@@ -51,9 +51,9 @@ final class Copying {
     private @Nullable UUID agreed;
     private String blocked = "";
 
-    Copying(LinkState state, Following following) {
+    LogCopier(LinkState state, LeaderProxy leaderProxy) {
         this.state = state;
-        this.following = following;
+        this.leaderProxy = leaderProxy;
     }
 
     /** Returns the lineage of the log that agreed with this one in the last answer; null if none did. */
@@ -99,7 +99,7 @@ final class Copying {
 
     /** W2: returns whether a report is from the turn that this site copies, or has given the group to this site. */
     private boolean isSource(Report report) {
-        return Supplying.canSupply(report)
+        return CopyServer.canSupply(report)
                 && (report.leads() ? report.turn() == state.turn() - 1 : report.follows(state.configuration()));
     }
 
@@ -120,7 +120,7 @@ final class Copying {
                 && state.now() >= Math.max(notBeforeNanos, frozenUntilNanos)
                 && state.core.durableIndex() >= Math.min(awaitedIndex, state.core.lastIndex())) {
             long index = fromCommitted ? state.core.commitIndex() : state.core.lastIndex();
-            long timestamp = following.endsWithCopy() && !fromCommitted ? state.core.lastTimestamp() : 0;
+            long timestamp = leaderProxy.endsWithCopy() && !fromCommitted ? state.core.lastTimestamp() : 0;
             UUID lineage = state.configuration().leader().logId();
             Report source = sources.get(0).report();
             isComparable = state.core.epochAt(index) < source.site().epoch()
@@ -156,7 +156,7 @@ final class Copying {
             if (entries.entries().stream().allMatch(entry -> entry.epoch() < was.epoch) // else this site leads already
                     && accepts(entries.report(), entries.skipped())) {
                 awaitedIndex = pull.index();
-                following.append(pull.index(), pull.epoch(), entries.entries());
+                leaderProxy.append(pull.index(), pull.epoch(), entries.entries());
             }
         } else if (answer instanceof SiteMessage.Snapshot && isApart) {
             notBeforeNanos = state.now() + BLOCKED_NANOS;
@@ -176,7 +176,7 @@ final class Copying {
     }
 
     private boolean accepts(Report report, List<String> skipped) {
-        String obstacle = isSource(report) ? following.obstacle(report, skipped) : "";
+        String obstacle = isSource(report) ? leaderProxy.obstacle(report, skipped) : "";
         fromCommitted = false;
         block(obstacle == null ? "" : obstacle);
         agreed = obstacle == null ? report.site().lineage() : null;
