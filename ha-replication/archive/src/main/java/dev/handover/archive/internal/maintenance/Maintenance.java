@@ -134,8 +134,7 @@ final class Maintenance {
         long keptFrom = inventory.leaveOutOld(previous == null ? 0 : previous.keptFrom(), age);
         scheduler.listed(history, end);
 
-        ObjectWriter objects = new ObjectWriter(
-                environment, store, keys, source.group(), current, source.self().node());
+        ObjectWriter objects = writer(current);
         Repair repair = new Repair(environment, source, objects, history, configuration);
         report(found.fresh(), end);
         boolean heals = found.fresh().isEmpty() || nowNanos - healNanos >= 0;
@@ -178,6 +177,11 @@ final class Maintenance {
             scheduler.request(nowNanos);
         }
         removeAbandoned();
+    }
+
+    private ObjectWriter writer(UUID current) {
+        return new ObjectWriter(
+                environment, store, keys, source.group(), current, source.self().node());
     }
 
     private ArchiveAge age(@Nullable ArchiveManifest previous, ArchiveHistory history, long nowNanos) {
