@@ -68,6 +68,25 @@ class ProposerTest {
                 .isFalse();
     }
 
+    @Test
+    void shouldAskForATickExactlyWhenThereIsSomethingToDo() {
+        Proposer proposer = proposer(1);
+        proposer.change("r/one", RegisterChange.confirm(), 0);
+        proposer.change("r/one", RegisterChange.confirm(), 3 * MILLI);
+        proposer.names("r/", 7 * MILLI);
+        proposer.turn();
+        long now = 7 * MILLI;
+        while (!proposer.isIdle()) {
+            now += proposer.nanosUntilDue(now);
+            proposer.tick(now - 1);
+            assertThat(proposer.turn()).as("before %d", now).isEqualTo(new Turn(List.of(), List.of()));
+            proposer.tick(now);
+            assertThat(proposer.turn()).as("at %d", now).isNotEqualTo(new Turn(List.of(), List.of()));
+        }
+        assertThat(now).isEqualTo(2007 * MILLI);
+        assertThat(proposer.nanosUntilDue(now)).isEqualTo(Long.MAX_VALUE);
+    }
+
     private static boolean readsAtOnce(Register ofA, Register ofB) {
         Proposer proposer = proposer(1);
         proposer.read("r/one", 0);
