@@ -1,5 +1,8 @@
 package dev.handover.replication;
 
+import dev.handover.internal.Environment;
+import dev.handover.Registration;
+import java.time.Duration;
 import dev.handover.NodeId;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message;
@@ -36,12 +39,11 @@ public final class InMemoryNetwork implements AutoCloseable {
     private static final int MAX_WAITING = 100_000;
     private static final long PART_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long REDIAL_MILLIS = 20;
+    private static final Duration IDLE = Duration.ofSeconds(10);
 
-    private final ScheduledExecutorService dialler = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "in-memory-network");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final Environment environment;
+    private final ExecutorService dialler;
+    private final Registration redialling;
     private final AtomicInteger lastPort = new AtomicInteger();
     private final Map<Integer, Endpoint> listening = new TreeMap<>();
     private final List<NodeId[]> cuts = new java.util.concurrent.CopyOnWriteArrayList<>();
@@ -59,7 +61,14 @@ public final class InMemoryNetwork implements AutoCloseable {
 
     /** Creates a network, which begins to connect its transports. */
     public InMemoryNetwork() {
-        dialler.scheduleWithFixedDelay(this::dialAll, REDIAL_MILLIS, REDIAL_MILLIS, TimeUnit.MILLISECONDS);
+        this(Environment.SYSTEM);
+    }
+
+    /** Creates a network whose threads and delays are those of this environment. */
+    InMemoryNetwork(Environment environment) {
+        this.environment = environment;
+        dialler = environment.newPool("in-memory-network", 1, IDLE);
+        redialling = environment.timers().every(REDIAL_MILLIS, TimeUnit.MILLISECONDS, this::dialAll);
     }
 
     /** Returns a transport for one node. */
@@ -136,6 +145,7 @@ public final class InMemoryNetwork implements AutoCloseable {
     /** Stops connecting. */
     @Override
     public void close() {
+        redialling.close();
         dialler.shutdownNow();
     }
 
@@ -181,12 +191,13 @@ public final class InMemoryNetwork implements AutoCloseable {
     }
 
     @SuppressWarnings("NullAway.Init") // start sets the missing fields, before the node uses the other methods
-    private final class Endpoint implements Transport {
+    private final class Endpoint implements Transport, Environment.Holder {
         private final int port;
         private final Map<NodeId, Endpoint> connections = new HashMap<>();
         private final Map<NodeId, Wire> wires = new HashMap<>();
         private Map<NodeId, InetSocketAddress> wanted = Map.of();
-        private ThreadPoolExecutor executor;
+        private final AtomicInteger waiting = new AtomicInteger();
+        private ExecutorService executor;
         private TransportListener listener;
         private NodeId self;
 
@@ -195,15 +206,16 @@ public final class InMemoryNetwork implements AutoCloseable {
         }
 
         @Override
+        public Environment environment() {
+            return environment;
+        }
+
+        @Override
         public void start(NodeId node, TransportListener nodeListener) {
             synchronized (InMemoryNetwork.this) {
                 self = node;
                 listener = nodeListener;
-                executor = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, "in-memory-transport-" + node);
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                executor = environment.newPool("in-memory-transport-" + node, 1, IDLE);
                 listening.put(port, this);
             }
         }
@@ -227,7 +239,7 @@ public final class InMemoryNetwork implements AutoCloseable {
                         drop(peer, "not to be connected any more");
                     }
                 }
-                wanted = Map.copyOf(peers);
+                wanted = new TreeMap<>(peers);
             }
             dialSoon();
         }
@@ -239,7 +251,7 @@ public final class InMemoryNetwork implements AutoCloseable {
                     watcher.leaving(self, to, envelope);
                 }
                 Endpoint peer = connections.get(to);
-                if (peer == null || peer.executor.getQueue().size() > MAX_WAITING) {
+                if (peer == null || peer.waiting.get() > MAX_WAITING) {
                     return false;
                 }
                 deliver(peer, Objects.requireNonNull(wires.get(to)), envelope);
@@ -311,19 +323,19 @@ public final class InMemoryNetwork implements AutoCloseable {
          */
         private void pass(NodeId to, Wire wire, long bytes) {
             if (silent.contains(List.of(self, to))) {
-                dialler.schedule(() -> retry(to, wire, bytes), REDIAL_MILLIS, TimeUnit.MILLISECONDS);
+                environment.timers().after(REDIAL_MILLIS, TimeUnit.MILLISECONDS, () -> retry(to, wire, bytes));
                 return;
             }
             Long speed = speeds.get(List.of(self, to));
             long takes = speed == null ? 0 : bytes * TimeUnit.SECONDS.toNanos(1) / speed;
             long step = Math.min(takes, PART_NANOS);
             long rest = step == takes ? 0 : bytes - bytes * step / takes;
-            dialler.schedule(() -> passed(to, wire, rest), step, TimeUnit.NANOSECONDS);
+            environment.timers().after(step, TimeUnit.NANOSECONDS, () -> passed(to, wire, rest));
         }
 
         private void retry(NodeId to, Wire wire, long bytes) {
             synchronized (InMemoryNetwork.this) {
-                if (wires.get(to) == wire) {
+                if (wires.get(to) == wire && !dialler.isShutdown()) {
                     pass(to, wire, bytes);
                 }
             }
@@ -350,7 +362,11 @@ public final class InMemoryNetwork implements AutoCloseable {
 
         private void tell(Runnable call) {
             if (!executor.isShutdown()) {
-                executor.execute(call);
+                waiting.incrementAndGet();
+                executor.execute(() -> {
+ waiting.decrementAndGet();
+ call.run();
+});
             }
         }
 

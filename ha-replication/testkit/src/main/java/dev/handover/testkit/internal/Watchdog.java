@@ -1,0 +1,90 @@
+package dev.handover.testkit.internal;
+
+import dev.handover.Registration;
+import dev.handover.internal.Environment;
+import dev.handover.logging.Loggers;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+
+/** Reports a thread that stops the whole simulation, because it waits for real time or for a real lock. */
+final class Watchdog implements Runnable {
+
+    private static final Logger LOG = Loggers.of(Watchdog.class);
+    private static final String REMEDY = " Only one thread runs at a time. In a simulation, wait with"
+            + " InMemoryCluster.sleep or await, or for a future of a node; not with Thread.sleep, latches, queues or"
+            + " CompletableFuture.allOf, and not while holding a lock that another thread needs";
+
+    /** Seconds without a step after which a thread that waits is reported. */
+    private static final int PATIENCE_SECONDS = 10;
+
+    /** The same for a thread that computes, or that waits for short times in a loop. */
+    private static final int BUSY_PATIENCE_SECONDS = 60;
+
+    private final long seed;
+    private final LongSupplier steps;
+    private final Supplier<SimulatedThread> running;
+    private final SimulatedThread test;
+    private final Registration checks;
+
+    // Used by the timer. The values that it reads from the simulator may be a moment old.
+    private long seenSteps = -1;
+    private int stuckSeconds;
+    private int waitingSeconds;
+
+    private volatile boolean stuck;
+    private volatile boolean givenUp;
+
+    Watchdog(long seed, LongSupplier steps, Supplier<SimulatedThread> running, SimulatedThread test) {
+        this.seed = seed;
+        this.steps = steps;
+        this.running = running;
+        this.test = test;
+        checks = Environment.SYSTEM.timers().every(1, TimeUnit.SECONDS, this::check);
+    }
+
+    private void check() {
+        SimulatedThread thread = running.get();
+        Baton baton = thread.baton;
+        if (steps.getAsLong() != seenSteps || baton == null) {
+            seenSteps = steps.getAsLong();
+            stuckSeconds = 0;
+            waitingSeconds = 0;
+            stuck = false;
+            return;
+        }
+        stuckSeconds++;
+        waitingSeconds = baton.owner().getState() == Thread.State.RUNNABLE ? 0 : waitingSeconds + 1;
+        if (thread != test) {
+            stuck = waitingSeconds >= PATIENCE_SECONDS || stuckSeconds >= BUSY_PATIENCE_SECONDS;
+        } else if (waitingSeconds == PATIENCE_SECONDS) { // it cannot be made to fail
+            AssertionError report = report(thread);
+            LOG.warn("{}", report.getMessage(), report);
+        }
+    }
+
+    /** Fails the test if the simulation is stuck. Called regularly by the test's thread while it waits. */
+    @Override
+    public void run() {
+        if (stuck) {
+            givenUp = true;
+            throw report(running.get());
+        }
+    }
+
+    private AssertionError report(SimulatedThread thread) {
+        AssertionError report = new AssertionError("the simulation with seed " + seed + " stands still, because thread '"
+                + thread + "' waits outside of it, at this stack." + REMEDY);
+        report.setStackTrace(thread.stackTrace());
+        return report;
+    }
+
+    boolean hasGivenUp() {
+        return givenUp;
+    }
+
+    void close() {
+        checks.close();
+    }
+}

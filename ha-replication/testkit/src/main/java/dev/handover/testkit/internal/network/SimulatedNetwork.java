@@ -1,0 +1,121 @@
+package dev.handover.testkit.internal.network;
+
+import dev.handover.replication.transport.Transport;
+import dev.handover.testkit.internal.SimulatedProcess;
+import dev.handover.testkit.internal.Simulator;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hosts with names, and the connections between their processes. Messages of a connection arrive in order after a
+ * random delay. While a link is cut they wait, and after five seconds of silence the connection ends. A host on which
+ * no process listens refuses connections; one that is switched off does not answer.
+ */
+public final class SimulatedNetwork {
+
+    private final Simulator simulator;
+    private final long seed;
+    private final long meanDelayNanos;
+    private final Map<String, Link> links = new TreeMap<>();
+    private final Map<String, Endpoint> listening = new TreeMap<>();
+    private final Set<String> switchedOff = new HashSet<>();
+
+    /** Creates a network in which a message takes from half this time to one and a half times this time. */
+    public SimulatedNetwork(Simulator simulator, Duration meanDelay) {
+        this.simulator = simulator;
+        seed = simulator.newRandom().nextLong();
+        meanDelayNanos = meanDelay.toNanos();
+    }
+
+    /** Returns the transport of a process that listens at this address. It ends when the process is killed. */
+    public Transport transport(SimulatedProcess process, String host, int port) {
+        Endpoint endpoint = new Endpoint(this, process, InetSocketAddress.createUnresolved(host, port));
+        process.whenKilled(endpoint::close);
+        return endpoint;
+    }
+
+    /** Stops all packets between two hosts. */
+    public void cut(String one, String other) {
+        cutOneWay(one, other);
+        cutOneWay(other, one);
+    }
+
+    /** Stops the packets from one host to another. */
+    public void cutOneWay(String from, String to) {
+        link(from, to).cut();
+    }
+
+    /** Changes the mean delay between two hosts until {@link #heal}. */
+    public void slow(String one, String other, Duration meanDelay) {
+        link(one, other).meanDelay(meanDelay.toNanos());
+        link(other, one).meanDelay(meanDelay.toNanos());
+    }
+
+    /** Ends the connections between two hosts, and loses the messages on their way. Both sides connect again. */
+    public void resetConnections(String one, String other) {
+        for (Endpoint endpoint : List.copyOf(listening.values())) {
+            if (endpoint.host().equals(one)) {
+                endpoint.resetConnectionsTo(other);
+            }
+        }
+    }
+
+    /** Ends all cuts and delays. */
+    public void heal() {
+        for (Link link : List.copyOf(links.values())) {
+            link.meanDelay(meanDelayNanos);
+            link.open();
+        }
+    }
+
+    /** Lets a host fall silent. Call it before its processes are killed, so that no peer learns of their end. */
+    public void switchOff(String host) {
+        switchedOff.add(host);
+    }
+
+    /** Lets a host answer again. */
+    public void switchOn(String host) {
+        switchedOff.remove(host);
+    }
+
+    boolean isOn(String host) {
+        return !switchedOff.contains(host);
+    }
+
+    /** Returns whether a packet would get from one host to the other, and an answer back. */
+    boolean answers(String from, String to) {
+        return isOn(to) && !link(from, to).isCut() && !link(to, from).isCut();
+    }
+
+    Link link(String from, String to) {
+        return links.computeIfAbsent(from + " " + to, key -> new Link(seed + key.hashCode(), meanDelayNanos));
+    }
+
+    long nowNanos() {
+        return simulator.nowNanos();
+    }
+
+    @Nullable
+    Endpoint listeningAt(InetSocketAddress address) {
+        return listening.get(key(address));
+    }
+
+    /** Returns false if the address is in use. */
+    boolean listen(Endpoint endpoint) {
+        return listening.putIfAbsent(key(endpoint.address()), endpoint) == null;
+    }
+
+    void closed(Endpoint endpoint) {
+        listening.remove(key(endpoint.address()), endpoint);
+    }
+
+    private static String key(InetSocketAddress address) {
+        return address.getHostString() + ":" + address.getPort();
+    }
+}
