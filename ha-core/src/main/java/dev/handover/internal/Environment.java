@@ -50,7 +50,7 @@ public interface Environment {
 
     // ---- clocks
 
-    /** Returns the monotonic time, like {@link System#nanoTime}. */
+    /** Returns the monotonic time, like {@link System#nanoTime}, but always above zero. */
     long nanoTime();
 
     /** Returns the wall clock's time, like {@link System#currentTimeMillis}. */

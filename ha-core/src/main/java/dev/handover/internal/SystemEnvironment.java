@@ -27,12 +27,15 @@ final class SystemEnvironment implements Environment {
         static final SecureRandom RANDOM = new SecureRandom();
     }
 
+    /** A JVM may count from any time, and the protocol core takes 0 for "long ago". The usual systems need no shift. */
+    private static final long SHIFT_NANOS = Math.max(0, 1 - System.nanoTime());
+
     private final Scheduler timers = new SystemScheduler(Timers.SHARED);
     private final Map<Class<?>, Object> shared = new HashMap<>();
 
     @Override
     public long nanoTime() {
-        return System.nanoTime();
+        return System.nanoTime() + SHIFT_NANOS;
     }
 
     @Override

@@ -1,5 +1,9 @@
 package dev.handover.testkit.internal;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import dev.handover.replication.internal.threads.Answer;
 import dev.handover.internal.Environment;
 import dev.handover.internal.ManagedThread;
 import dev.handover.internal.Scheduler;
@@ -36,7 +40,7 @@ public final class SimulatedProcess implements Environment {
     private final double rate;
     private final SplittableRandom random;
 
-    /** Any value is possible, so code that compares two readings without subtracting them is found. */
+    /** The monotonic clock begins as on a machine that has just started, or on one that has run for years. */
     private final long originNanos;
 
     private final Clock clock = ((InstantSource) () -> Instant.ofEpochMilli(currentTimeMillis())).withZone(ZoneOffset.UTC);
@@ -57,7 +61,7 @@ public final class SimulatedProcess implements Environment {
         this.name = name;
         this.rate = rate;
         this.random = random;
-        originNanos = random.nextLong(-(1L << 60), 1L << 60);
+        originNanos = 1 + random.nextLong(1L << (random.nextBoolean() ? 32 : 60));
     }
 
     /** Returns the simulator. */
@@ -308,6 +312,28 @@ public final class SimulatedProcess implements Environment {
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    @Override
+    public <T extends @Nullable Object> T get(CompletableFuture<T> future, long timeout, TimeUnit unit)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        return waitsByItself(future) ? future.get(timeout, unit) : Environment.super.get(future, timeout, unit);
+    }
+
+    @Override
+    public <T extends @Nullable Object> T get(CompletableFuture<T> future)
+            throws InterruptedException, ExecutionException {
+        return waitsByItself(future) ? future.get() : Environment.super.get(future);
+    }
+
+    @Override
+    public <T extends @Nullable Object> T join(CompletableFuture<T> future) {
+        return waitsByItself(future) ? future.join() : Environment.super.join(future);
+    }
+
+    /** A future of a node first checks that the caller may wait, and then waits through its environment. */
+    private static boolean waitsByItself(CompletableFuture<?> future) {
+        return future instanceof Answer;
     }
 
     @Override

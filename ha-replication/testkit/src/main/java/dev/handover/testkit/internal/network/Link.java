@@ -1,5 +1,7 @@
 package dev.handover.testkit.internal.network;
 
+import java.util.Set;
+import java.util.HashSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -9,8 +11,8 @@ final class Link {
 
     private final SplittableRandom random;
     private final List<Runnable> whenOpen = new ArrayList<>();
+    private final Set<Object> cuts = new HashSet<>();
     private long meanDelayNanos;
-    private boolean cut;
 
     Link(long seed, long meanDelayNanos) {
         random = new SplittableRandom(seed);
@@ -22,11 +24,18 @@ final class Link {
     }
 
     boolean isCut() {
-        return cut;
+        return !cuts.isEmpty();
     }
 
-    void cut() {
-        cut = true;
+    /** Cuts the link, and returns the repair of this cut. */
+    Runnable cut() {
+        Object cut = new Object();
+        cuts.add(cut);
+        return () -> {
+            if (cuts.remove(cut) && cuts.isEmpty()) {
+                open();
+            }
+        };
     }
 
     void meanDelay(long nanos) {
@@ -39,7 +48,7 @@ final class Link {
     }
 
     void open() {
-        cut = false;
+        cuts.clear();
         List<Runnable> due = List.copyOf(whenOpen);
         whenOpen.clear();
         due.forEach(Runnable::run);

@@ -40,24 +40,18 @@ public final class SimulatedNetwork {
         return endpoint;
     }
 
-    /** Stops all packets between two hosts. */
-    public void cut(String one, String other) {
-        cutOneWay(one, other);
-        cutOneWay(other, one);
+    /** Stops the packets from one host to another, until {@link #heal} or until the returned repair runs. */
+    public Runnable cutOneWay(String from, String to) {
+        return link(from, to).cut();
     }
 
-    /** Stops the packets from one host to another. */
-    public void cutOneWay(String from, String to) {
-        link(from, to).cut();
-    }
-
-    /** Changes the mean delay between two hosts until {@link #heal}. */
-    public void slow(String one, String other, Duration meanDelay) {
+    /** Changes the mean delay between two hosts. */
+    public void delay(String one, String other, Duration meanDelay) {
         link(one, other).meanDelay(meanDelay.toNanos());
         link(other, one).meanDelay(meanDelay.toNanos());
     }
 
-    /** Ends the connections between two hosts, and loses the messages on their way. Both sides connect again. */
+    /** Ends the connections between two hosts. Messages on their way to the first are lost. Both sides connect again. */
     public void resetConnections(String one, String other) {
         for (Endpoint endpoint : List.copyOf(listening.values())) {
             if (endpoint.host().equals(one)) {
@@ -66,12 +60,9 @@ public final class SimulatedNetwork {
         }
     }
 
-    /** Ends all cuts and delays. */
+    /** Ends all cuts. */
     public void heal() {
-        for (Link link : List.copyOf(links.values())) {
-            link.meanDelay(meanDelayNanos);
-            link.open();
-        }
+        List.copyOf(links.values()).forEach(Link::open);
     }
 
     /** Lets a host fall silent. Call it before its processes are killed, so that no peer learns of their end. */

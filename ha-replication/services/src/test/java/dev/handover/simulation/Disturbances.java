@@ -1,0 +1,74 @@
+package dev.handover.simulation;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/** When faults were in progress. Several promises hold only for instances that were not affected. */
+final class Disturbances {
+
+    enum Kind {
+        /** The machine may not have been heard by others, or not have heard them. */
+        SILENCE,
+        WALL_CLOCK,
+        /** No instance of the leading site ran. */
+        ALL_DOWN,
+        /** Acknowledged writes may be lost, because an operator has decided so. */
+        LOSS,
+        OTHER
+    }
+
+    /** One fault, until it is closed. */
+    final class Period implements AutoCloseable {
+        private final Kind kind;
+        private final List<Machine> machines;
+        private final long beganNanos = world.now();
+        private long endedNanos = Long.MAX_VALUE;
+
+        private Period(Kind kind, Collection<Machine> machines) {
+            this.kind = kind;
+            this.machines = List.copyOf(machines);
+        }
+
+        @Override
+        public void close() {
+            endedNanos = Math.min(endedNanos, world.now());
+        }
+
+        private boolean overlaps(long fromNanos, long toNanos) {
+            return beganNanos <= toNanos && endedNanos >= fromNanos;
+        }
+    }
+
+    private final World world;
+    private final List<Period> periods = new ArrayList<>();
+
+    Disturbances(World world) {
+        this.world = world;
+    }
+
+    Period begin(Kind kind, Collection<Machine> machines) {
+        Period period = new Period(kind, machines);
+        periods.add(period);
+        return period;
+    }
+
+    boolean anyBetween(long fromNanos, long toNanos) {
+        return periods.stream().anyMatch(period -> period.overlaps(fromNanos, toNanos));
+    }
+
+    boolean any(Kind kind, long fromNanos, long toNanos) {
+        return periods.stream().anyMatch(period -> period.kind == kind && period.overlaps(fromNanos, toNanos));
+    }
+
+    boolean any(Kind kind, Machine machine, long fromNanos, long toNanos) {
+        return periods.stream()
+                .anyMatch(period ->
+                        period.kind == kind && period.machines.contains(machine) && period.overlaps(fromNanos, toNanos));
+    }
+
+    /** Returns whether what was acknowledged at this time or later may have been lost. */
+    boolean lossSince(long nanos) {
+        return any(Kind.LOSS, nanos, world.now());
+    }
+}

@@ -1,0 +1,269 @@
+package dev.handover.simulation;
+
+import dev.handover.GroupId;
+import dev.handover.HandoverException;
+import dev.handover.NodeId;
+import dev.handover.Role;
+import dev.handover.replication.GroupStatus;
+import dev.handover.replication.HaNode;
+import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.StateMachine;
+import dev.handover.shared.SharedState;
+import dev.handover.testkit.internal.SimulatedProcess;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/** One process of the application: a node with shared state and a state machine, and the threads that call them. */
+final class Instance {
+
+    static final GroupId SHARED = GroupId.of("shared");
+    static final GroupId MAILS = GroupId.of("mails");
+
+    /** What a call may take beyond its time-outs, for ticks and busy processors. */
+    private static final Duration MARGIN = Duration.ofMillis(700);
+
+    /** Calls of shared state wait this long for the first synchronization. */
+    private static final Duration FIRST_WAIT = Duration.ofMinutes(1);
+
+    /** The end of a call: its result or its failure, and its times by the simulator's clock. */
+    record Outcome<T>(T value, HandoverException failure, long beganNanos, long endedNanos) {
+        boolean succeeded() {
+            return failure == null;
+        }
+
+        /** Returns whether the call has failed, and yet may have an effect. */
+        boolean isUnknown() {
+            return failure != null && failure.retry() == HandoverException.Retry.MAY_APPLY_TWICE;
+        }
+    }
+
+    private static final class Call {
+        final String what;
+        final long beganNanos;
+        final long limitNanos;
+
+        Call(String what, long beganNanos, long limitNanos) {
+            this.what = what;
+            this.beganNanos = beganNanos;
+            this.limitNanos = limitNanos;
+        }
+    }
+
+    final Machine machine;
+    final SimulatedProcess process;
+    final RandomGenerator random;
+    final MailMachine mails = new MailMachine();
+
+    /** The root of the machine's disk. */
+    final Path root;
+
+    // Null until the node has started, and where the world has no such group.
+    HaNode node;
+    SharedState shared;
+    ReplicatedLog mailLog;
+
+    private final World world;
+    private final List<Call> calls = new ArrayList<>();
+    private final List<ReplicatedLog> logs = new ArrayList<>();
+    private long pausedUntilNanos = -1;
+
+    /** Calls of shared state that begin before this time may wait for the first command of this instance. */
+    private long inSyncNanos;
+
+    private boolean joined;
+    private boolean stopping;
+
+    Instance(World world, Machine machine, SimulatedProcess process) {
+        this.world = world;
+        this.machine = machine;
+        this.process = process;
+        random = world.simulator.newRandom();
+        root = Machine.mount(machine.disk, process);
+    }
+
+    void start() {
+        spawn("main", () -> {
+            try {
+                join();
+            } catch (UncheckedIOException e) {
+                if (!machine.mayFail) {
+                    throw e;
+                }
+                world.note("the start has failed: " + e.getMessage());
+                process.kill();
+                return;
+            }
+            joined = true;
+            world.workloads.forEach(workload -> workload.startOn(this));
+        });
+    }
+
+    private void join() {
+        HaNode.Builder builder = HaNode.builder(NodeId.of(machine.name))
+                .voters(Site.addresses(machine.site.voters))
+                .transport(world.network.transport(process, machine.host, Machine.PORT))
+                .dataDirectory(root.resolve(Machine.DATA));
+        world.plan.apply(builder);
+        machine.site.settings.forEach(setting -> setting.accept(builder));
+        node = builder.start();
+        if (world.groups.contains(SHARED)) {
+            StateMachine state = SharedState.stateMachine();
+            ReplicatedLog log = node.join(SHARED, state);
+            logs.add(log);
+            shared = SharedState.of(log, state);
+            inSyncNanos = Long.MAX_VALUE;
+            log.awaitReady(Duration.ofDays(1))
+                    .thenRun(() -> inSyncNanos = world.now() + world.plan.commandTimeout().toNanos());
+        }
+        if (world.groups.contains(MAILS)) {
+            mailLog = node.join(MAILS, mails);
+            logs.add(mailLog);
+        }
+    }
+
+    /** Closes the node, and then ends the process. */
+    void stop() {
+        stopping = true;
+        spawn("shutdown-hook", () -> {
+            while (!joined) {
+                sleep(1);
+            }
+            node.close();
+            process.kill();
+        });
+    }
+
+    void pause() {
+        pausedUntilNanos = Long.MAX_VALUE;
+        process.pause();
+    }
+
+    void resume() {
+        if (process.isPaused()) {
+            pausedUntilNanos = world.now();
+            process.resume();
+        }
+    }
+
+    boolean wasPausedSince(long nanos) {
+        return pausedUntilNanos >= nanos;
+    }
+
+    /** Returns whether the node has joined its groups, and is neither killed nor being stopped. */
+    boolean runs() {
+        return joined && !stopping && process.isAlive();
+    }
+
+    List<ReplicatedLog> logs() {
+        return logs;
+    }
+
+    List<GroupStatus> statuses() {
+        return logs.stream().map(ReplicatedLog::status).toList();
+    }
+
+    /** Returns whether all replicas of this node are in sync by their own knowledge. */
+    boolean isInSync() {
+        return runs()
+                && statuses().stream()
+                        .allMatch(status -> (status.role() == Role.LEADER || status.role() == Role.FOLLOWER)
+                                && status.configuration().isInSync(status.self()));
+    }
+
+    // ---- the application's threads
+
+    void spawn(String name, Runnable task) {
+        process.newThread(name, task).start();
+    }
+
+    /** Repeats the action with random pauses of this mean, while the instance runs and the world wants calls. */
+    void repeat(String name, int meanPauseMillis, Runnable action) {
+        boolean[] begun = {false};
+        process.newLoop(name, () -> {
+                    if (!runs() || world.isQuiet()) {
+                        return -1;
+                    }
+                    if (begun[0]) {
+                        action.run();
+                    }
+                    begun[0] = true;
+                    return 1 + (long) (random.nextExponential() * meanPauseMillis * 1e6);
+                })
+                .start();
+    }
+
+    void sleep(long millis) {
+        world.simulator.sleep(Duration.ofMillis(millis));
+    }
+
+    /** Makes a blocking call that must end within the command time-out. */
+    <T> Outcome<T> call(String what, Supplier<T> call) {
+        return call(what, Duration.ZERO, call);
+    }
+
+    /** Makes a blocking call that must end within this time and the command time-out. */
+    <T> Outcome<T> call(String what, Duration patience, Supplier<T> call) {
+        Duration limit = patience.plus(world.plan.commandTimeout()).plus(MARGIN);
+        Call made = new Call(what, world.now(), limit.toNanos());
+        calls.add(made);
+        T value = null;
+        HandoverException failure = null;
+        try {
+            value = call.get();
+        } catch (HandoverException e) {
+            failure = e;
+        } catch (CompletionException e) {
+            if (!(e.getCause() instanceof HandoverException known)) {
+                throw e;
+            }
+            failure = known;
+        }
+        if (!process.isAlive()) {
+            throw new IllegalStateException("the process was killed during the call, so its result counts for nothing");
+        }
+        checkTime(made);
+        calls.remove(made);
+        world.callEnded(this, what, made.beganNanos, failure);
+        return new Outcome<>(value, failure, made.beganNanos, world.now());
+    }
+
+    <T> Outcome<T> await(String what, Supplier<CompletableFuture<T>> call) {
+        return call(what, () -> call.get().join());
+    }
+
+    /** Checks what must hold at all times. */
+    void check() {
+        calls.forEach(this::checkTime);
+        world.check(
+                process.threads() < 300,
+                () -> this + " has " + process.threads() + " threads and timers: " + process.threadNames());
+        for (GroupStatus status : statuses()) {
+            world.check(
+                    status.fault() == null || machine.mayFail || stopping,
+                    () -> "a replica of " + this + " has stopped itself: " + status.fault());
+        }
+    }
+
+    private void checkTime(Call call) {
+        long limit = call.limitNanos + (call.beganNanos < inSyncNanos ? FIRST_WAIT.toNanos() : 0);
+        world.check(
+                world.now() - call.beganNanos <= limit || wasPausedSince(call.beganNanos),
+                () -> call.what + " on " + this + " has taken more than " + Duration.ofNanos(limit));
+    }
+
+    boolean hasCalls() {
+        return !calls.isEmpty();
+    }
+
+    @Override
+    public String toString() {
+        return process.toString();
+    }
+}

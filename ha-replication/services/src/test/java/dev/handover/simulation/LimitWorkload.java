@@ -1,0 +1,67 @@
+package dev.handover.simulation;
+
+import dev.handover.GroupId;
+import dev.handover.shared.SharedLimit;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A strict limit holds in every state of every instance. An ordinary one gives at most twice as much during faults. */
+final class LimitWorkload implements Workload {
+
+    private static final int PERMITS = 20;
+    private static final int WINDOW_SECONDS = 10;
+    private static final long WINDOW_NANOS = Duration.ofSeconds(WINDOW_SECONDS).toNanos();
+
+    private final World world;
+    private final boolean strict;
+    private final List<Long> givenNanos = new ArrayList<>();
+    private int firstInWindow;
+    private boolean givenAtEnd;
+
+    LimitWorkload(World world) {
+        this.world = world;
+        strict = world.random.nextBoolean();
+    }
+
+    @Override
+    public GroupId group() {
+        return Instance.SHARED;
+    }
+
+    @Override
+    public void startOn(Instance instance) {
+        instance.spawn("limit", () -> {
+            SharedLimit ordinary = instance.shared.limit("calls", PERMITS, Duration.ofSeconds(1));
+            SharedLimit limit = strict ? ordinary.strict() : ordinary;
+            instance.repeat("limit", 40, () -> {
+                if (limit.tryAcquire()) {
+                    given(instance);
+                }
+            });
+        });
+    }
+
+    private void given(Instance instance) {
+        long now = world.now();
+        givenNanos.add(now);
+        world.counts.add(strict ? "strict permit" : "permit");
+        world.transcript.note("permit");
+        givenAtEnd |= world.mustServe(instance, now);
+        while (givenNanos.get(firstInWindow) <= now - WINDOW_NANOS) {
+            firstInWindow++;
+        }
+        // Each instance can have given the only permit, and those of the 200 ms until it notices a fault.
+        int instances = world.machines().size();
+        boolean disturbed = world.disturbances.anyBetween(now - 2 * WINDOW_NANOS, now) || world.sites.size() > 1;
+        int whole = PERMITS * WINDOW_SECONDS;
+        int most = whole * 101 / 100 + 2 * instances + (!disturbed ? 0 : strict ? instances * PERMITS / 4 : whole);
+        int given = givenNanos.size() - firstInWindow;
+        world.check(given <= most, () -> given + " permits of a limit of " + whole + " in ten seconds; strict: " + strict);
+    }
+
+    @Override
+    public void checkAtEnd() {
+        world.check(givenAtEnd, () -> "the limit gives no permits without a fault");
+    }
+}

@@ -1,0 +1,138 @@
+package dev.handover.simulation;
+
+import dev.handover.GroupId;
+import dev.handover.shared.SharedLock;
+import dev.handover.simulation.Disturbances.Kind;
+import dev.handover.simulation.Instance.Outcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A lock never has two valid owners, its tokens only grow, and an owner that is heard keeps it. */
+final class LockWorkload implements Workload {
+
+    /** An owner may lose its lock if it was silent within this time before. */
+    private static final long SILENCE_NANOS = Duration.ofSeconds(17).toNanos();
+
+    private static final long MOMENT_NANOS = Duration.ofMillis(300).toNanos();
+
+    private static final class Owner {
+        final Instance instance;
+        final String name;
+        final long token;
+        final long askedNanos;
+        final long gotNanos;
+
+        /** When the present call of {@code isValid} began. */
+        long checksSinceNanos = Long.MAX_VALUE;
+
+        boolean closed;
+
+        Owner(Instance instance, String name, Outcome<SharedLock> got) {
+            this.instance = instance;
+            this.name = name;
+            token = got.value().token();
+            askedNanos = got.beganNanos();
+            gotNanos = got.endedNanos();
+        }
+
+        @Override
+        public String toString() {
+            return instance + " with token " + token + " of lock " + name;
+        }
+    }
+
+    private final World world;
+    private final List<Owner> owners = new ArrayList<>();
+    private final int longHolds;
+
+    LockWorkload(World world) {
+        this.world = world;
+        longHolds = Plan.pick(world.random, List.of(2, 5, 30));
+    }
+
+    @Override
+    public GroupId group() {
+        return Instance.SHARED;
+    }
+
+    @Override
+    public void startOn(Instance instance) {
+        instance.repeat("lock", 300, () -> use(instance, "one"));
+        instance.repeat("lock", 300, () -> use(instance, "other"));
+    }
+
+    private void use(Instance instance, String name) {
+        Duration patience = Duration.ofMillis(Plan.pick(instance.random, List.of(0, 200, 3000)));
+        Outcome<SharedLock> got = instance.call("tryLock " + name, patience, () -> instance.shared.tryLock(name, patience));
+        if (got.value() == null) {
+            return;
+        }
+        Owner owner = new Owner(instance, name, got);
+        world.transcript.note("owner: " + owner);
+        world.counts.add("lock taken");
+        owners.forEach(earlier -> compare(earlier, owner));
+        owners.add(owner);
+        long millis = instance.random.nextInt(longHolds) == 0 ? 25_000 : instance.random.nextInt(200);
+        long until = world.now() + millis * 1_000_000;
+        while (checkValid(owner, got.value()) && world.now() < until && instance.runs() && !world.isQuiet()) {
+            instance.sleep(Math.min(millis, 400));
+        }
+        owner.closed = true;
+        world.transcript.note("releases: " + owner);
+        got.value().close();
+    }
+
+    private void compare(Owner earlier, Owner later) {
+        world.check(earlier.token != later.token, () -> earlier + " and " + later + " have the same token");
+        world.check(
+                earlier.token < later.token || earlier.gotNanos >= later.askedNanos,
+                () -> "tokens go back: " + later + " after " + earlier);
+        if (earlier.closed || !earlier.name.equals(later.name) || earlier.token > later.token || !earlier.instance.runs()) {
+            return;
+        }
+        world.counts.add("lock taken from a silent owner");
+        world.check(mayBeSilent(earlier), () -> later + " has taken the lock from " + earlier + ", which is heard");
+        world.check(
+                world.now() - earlier.checksSinceNanos < MOMENT_NANOS
+                        || earlier.instance.wasPausedSince(earlier.checksSinceNanos),
+                () -> later + " has the lock, while isValid() of " + earlier + " has not returned false yet");
+    }
+
+    private boolean mayBeSilent(Owner owner) {
+        return world.disturbances.any(Kind.SILENCE, owner.instance.machine, world.now() - SILENCE_NANOS, world.now())
+                || world.disturbances.lossSince(owner.askedNanos);
+    }
+
+    /** Returns false if another owner has followed. */
+    private boolean checkValid(Owner owner, SharedLock lock) {
+        Owner next = owners.stream()
+                .filter(other -> other.name.equals(owner.name) && other.token > owner.token)
+                .findFirst()
+                .orElse(null);
+        owner.checksSinceNanos = world.now();
+        Outcome<Boolean> valid = owner.instance.call("isValid", lock::isValid);
+        owner.checksSinceNanos = Long.MAX_VALUE;
+        world.check(valid.succeeded(), () -> "isValid() has thrown " + valid.failure());
+        world.check(next == null || !Boolean.TRUE.equals(valid.value()), () -> owner + " is valid after " + next);
+        world.check(
+                Boolean.TRUE.equals(valid.value()) || !world.mustServe(owner.instance, owner.askedNanos),
+                () -> owner + " is not valid without a fault");
+        return next == null;
+    }
+
+    @Override
+    public void checkAtEnd() {
+        Instance instance = Plan.pick(world.random, world.leadingSite().running());
+        Duration patience = Duration.ofSeconds(12);
+        for (String name : List.of("one", "other")) {
+            Outcome<SharedLock> got = instance.call("tryLock", patience, () -> instance.shared.tryLock(name, patience));
+            world.check(got.value() != null, () -> "lock " + name + " is never freed: " + instance.shared.status());
+            if (got.value() != null) {
+                Owner last = new Owner(instance, name, got);
+                owners.forEach(earlier -> compare(earlier, last));
+                got.value().close();
+            }
+        }
+    }
+}

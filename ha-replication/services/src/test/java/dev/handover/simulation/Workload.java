@@ -1,0 +1,16 @@
+package dev.handover.simulation;
+
+import dev.handover.GroupId;
+
+/** The calls of one feature, and the checks of what the manual promises of it. One object serves all instances. */
+interface Workload {
+
+    /** Returns the group that it needs. */
+    GroupId group();
+
+    /** Starts its threads on an instance that has just joined its groups, and may not be in sync yet. */
+    void startOn(Instance instance);
+
+    /** Checks the whole run, when all instances are in sync and no calls are made any more. It may make calls itself. */
+    void checkAtEnd();
+}

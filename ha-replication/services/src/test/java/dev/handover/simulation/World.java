@@ -1,0 +1,241 @@
+package dev.handover.simulation;
+
+import dev.handover.GroupId;
+import dev.handover.HandoverException;
+import dev.handover.Role;
+import dev.handover.replication.GroupStatus;
+import dev.handover.testkit.internal.Simulator;
+import dev.handover.testkit.internal.network.SimulatedNetwork;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+
+/** One run: a cluster starts, has faults under load, and must then serve again. */
+final class World implements AutoCloseable {
+
+    /** Time within which all replicas must be in sync after the last fault. */
+    static final Duration RECOVERY = Duration.ofSeconds(45);
+
+    private static final List<Function<World, Workload>> WORKLOADS = List.of(
+            MapWorkload::new,
+            CounterWorkload::new,
+            LockWorkload::new,
+            ExpiryWorkload::new,
+            LimitWorkload::new,
+            ListenerWorkload::new,
+            OutboxWorkload::new,
+            JobWorkload::new);
+
+    final Simulator simulator;
+    final RandomGenerator random;
+    final Plan plan;
+    final SimulatedNetwork network;
+    final Transcript transcript;
+    final Counts counts = new Counts();
+    final Disturbances disturbances = new Disturbances(this);
+    final List<Site> sites = new ArrayList<>();
+    final List<Workload> workloads = new ArrayList<>();
+    final SortedSet<GroupId> groups = new TreeSet<>();
+
+    private long mustServeFromNanos = Long.MAX_VALUE;
+    private boolean quiet;
+
+    World(long seed) {
+        simulator = new Simulator(seed);
+        transcript = new Transcript(simulator);
+        random = simulator.newRandom();
+        plan = Plan.draw(random);
+        simulator.busy(plan.busy());
+        network = new SimulatedNetwork(simulator, plan.networkDelay());
+        addSite("abcde".substring(0, 3 + plan.nodesWithoutVote()), 3);
+    }
+
+    /** Adds a site with a machine for each letter, of which the first ones vote. */
+    Site addSite(String names, int voters) {
+        Site site = new Site();
+        names.chars().forEach(name -> site.machines.add(new Machine(this, site, Character.toString(name))));
+        site.voters.addAll(site.machines.subList(0, voters));
+        sites.add(site);
+        return site;
+    }
+
+    /** Runs the world, and fails with an {@link AssertionError} if a promise is broken. */
+    void run() {
+        for (int left = 1 + random.nextInt(3); left > 0; left--) {
+            Workload workload = Plan.pick(random, WORKLOADS).apply(this);
+            if (workloads.stream().noneMatch(workload.getClass()::isInstance)) {
+                workloads.add(workload);
+                groups.add(workload.group());
+            }
+        }
+        Procedure procedure = Procedures.draw(random);
+        note(plan + ", " + workloads.stream().map(World::nameOf).toList() + ", " + nameOf(procedure));
+        procedure.prepare(this);
+        simulator.world().timers().every(250, TimeUnit.MILLISECONDS, () -> running().forEach(Instance::check));
+        startInAnyOrder(machines());
+        awaitInSync();
+        Faults faults = new Faults(this);
+        faults.run(plan.faultTime().dividedBy(2));
+        counts.add(nameOf(procedure));
+        procedure.run(this);
+        faults.run(plan.faultTime().dividedBy(2));
+        checkServesAgain();
+    }
+
+    private static String nameOf(Object part) {
+        return part.getClass().getSimpleName();
+    }
+
+    private void checkServesAgain() {
+        awaitInSync();
+        sleep(1000);
+        note("all calls must succeed from now on");
+        mustServeFromNanos = now();
+        sleep(1500);
+        quiet = true;
+        await(Duration.ofMinutes(1), () -> "all calls end", () -> running().stream()
+                .noneMatch(Instance::hasCalls));
+        workloads.forEach(Workload::checkAtEnd);
+        List<List<Long>> seen = new ArrayList<>();
+        await(Duration.ofSeconds(30), () -> "an idle cluster stops writing; commit indexes: " + seen, () -> {
+            seen.add(leadingSite().running().get(0).statuses().stream()
+                    .map(GroupStatus::commitIndex)
+                    .toList());
+            sleep(600);
+            return seen.size() > 1 && seen.get(seen.size() - 1).equals(seen.get(seen.size() - 2));
+        });
+    }
+
+    // ---- for faults and procedures
+
+    List<Machine> machines() {
+        return sites.stream().flatMap(site -> site.machines.stream()).toList();
+    }
+
+    List<Instance> running() {
+        return sites.stream().flatMap(site -> site.running().stream()).toList();
+    }
+
+    Site leadingSite() {
+        return sites.stream().filter(site -> !site.follows).findFirst().orElseThrow();
+    }
+
+    /** Returns an instance that considers itself the leader of a group; null if there is none. */
+    Instance anyLeader() {
+        GroupId group = Plan.pick(random, List.copyOf(groups));
+        return leadingSite().running().stream()
+                .filter(instance -> instance.node.status(group).orElseThrow().role() == Role.LEADER)
+                .findFirst()
+                .orElse(null);
+    }
+
+    <T> List<T> shuffled(List<T> items) {
+        List<T> left = new ArrayList<>(items);
+        List<T> result = new ArrayList<>();
+        while (!left.isEmpty()) {
+            result.add(left.remove(random.nextInt(left.size())));
+        }
+        return result;
+    }
+
+    /** Starts the machines at once, or some seconds apart. */
+    void startInAnyOrder(List<Machine> machines) {
+        int longestPause = Plan.pick(random, List.of(5, 5, 300, 3000));
+        for (Machine machine : shuffled(machines)) {
+            machine.start();
+            sleep(random.nextInt(longestPause));
+        }
+    }
+
+    /** Returns whether all machines run, their voters answer, and all replicas are in sync. */
+    boolean isInSync() {
+        return machines().stream()
+                .map(Machine::instance)
+                .allMatch(instance -> instance != null
+                        && instance.isInSync()
+                        && instance.node.voterStatus().orElseThrow().missing().isEmpty()
+                        && instance.statuses().stream()
+                                .allMatch(status -> status.configuration().inSync().size()
+                                        >= instance.machine.site.machines.size()));
+    }
+
+    void awaitInSync() {
+        await(RECOVERY, () -> "all replicas are in sync:" + describe(), this::isInSync);
+    }
+
+    String describe() {
+        return machines().stream()
+                .map(machine -> "\n  " + machine + ": "
+                        + (machine.instance() == null || !machine.instance().runs()
+                                ? "does not run"
+                                : machine.instance().statuses() + " "
+                                        + machine.instance().node.voterStatus().orElseThrow()))
+                .collect(Collectors.joining());
+    }
+
+    void await(Duration limit, Supplier<String> what, BooleanSupplier condition) {
+        long began = now();
+        while (!condition.getAsBoolean()) {
+            if (now() - began > limit.toNanos()) {
+                throw new AssertionError(simulator.describe("not within " + limit + ": " + what.get()));
+            }
+            sleep(Math.min(200, 10 + (now() - began) / 10_000_000));
+        }
+    }
+
+    void sleep(long millis) {
+        simulator.sleep(Duration.ofMillis(millis));
+    }
+
+    /** Returns the time of the simulator, which no node knows. */
+    long now() {
+        return simulator.nowNanos();
+    }
+
+    void note(String text) {
+        transcript.note("---- " + text);
+    }
+
+    // ---- for workloads
+
+    /** Fails the run unless the condition holds. A process that was killed proves nothing. */
+    void check(boolean condition, Supplier<String> violation) {
+        if (!condition && simulator.currentProcess().isAlive()) {
+            note("VIOLATION " + violation.get());
+            simulator.fail(violation.get(), null);
+        }
+    }
+
+    /** Returns whether the workloads are to make no further calls. */
+    boolean isQuiet() {
+        return quiet;
+    }
+
+    /** Returns whether a call that began at this time on this instance must succeed. */
+    boolean mustServe(Instance instance, long beganNanos) {
+        return beganNanos >= mustServeFromNanos && !instance.machine.site.follows;
+    }
+
+    void callEnded(Instance instance, String what, long beganNanos, HandoverException failure) {
+        counts.add(failure == null ? "call succeeded" : "call failed: " + failure.retry());
+        if (failure != null) {
+            transcript.note(what + " failed: " + failure);
+            check(!mustServe(instance, beganNanos), () -> what + " on " + instance + " fails without a fault: " + failure);
+        }
+    }
+
+    @Override
+    public void close() {
+        try (transcript) {
+            simulator.close();
+        }
+    }
+}
