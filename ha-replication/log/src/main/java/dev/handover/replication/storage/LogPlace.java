@@ -57,11 +57,14 @@ final class LogPlace {
 
         static @Nullable Place read(Path log) {
             try {
-                long[] values = Files.readString(log.resolve(FILE), StandardCharsets.US_ASCII)
-                        .lines()
+                String text = Files.readString(log.resolve(FILE), StandardCharsets.US_ASCII);
+                long[] values = text.lines()
                         .mapToLong(line -> Long.parseLong(line.substring(line.indexOf('=') + 1)))
                         .toArray();
-                return values.length < 4 ? null : new Place(values[0], values[1], values[2], values[3]);
+                // A power loss can cut the last number short.
+                return values.length < 4 || !text.endsWith("\n")
+                        ? null
+                        : new Place(values[0], values[1], values[2], values[3]);
             } catch (NoSuchFileException e) {
                 return null;
             } catch (IOException | RuntimeException e) { // torn by a crash
