@@ -1,7 +1,10 @@
 package dev.handover;
 
+import dev.handover.internal.Environment;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -81,22 +84,31 @@ public final class Await {
 
     /** Returns the result of the future, as {@link Future#get} does with the default limit. */
     public static <T> T get(Future<T> future) throws ExecutionException, InterruptedException, TimeoutException {
-        return future.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+        return future instanceof CompletableFuture<T> completable
+                ? TestEnvironment.current().get(completable, LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                : future.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Returns when the latch is open. Unlike its own method, this also works in a simulation. */
+    public static void open(String what, CountDownLatch latch) {
+        until(what, () -> latch.getCount() == 0);
     }
 
     /** Pauses for a twentieth of the time so far, so that short waits end promptly and long ones cost little. */
     private static boolean poll(Duration limit, Supplier<String> what, Callable<Boolean> condition) {
-        long start = System.nanoTime();
+        Environment environment = TestEnvironment.current();
+        long start = environment.nanoTime();
         try {
             while (true) {
-                long waited = System.nanoTime() - start; // before the call: a paused JVM gets one more look
+                long waited = environment.nanoTime() - start; // before the call: a paused JVM gets one more look
                 if (condition.call()) {
                     return true;
                 }
                 if (waited > limit.toNanos()) {
                     return false;
                 }
-                Thread.sleep(Math.min(1 + TimeUnit.NANOSECONDS.toMillis(waited) / 20, LONGEST_PAUSE_MILLIS));
+                long millis = Math.min(1 + TimeUnit.NANOSECONDS.toMillis(waited) / 20, LONGEST_PAUSE_MILLIS);
+                environment.sleep(TimeUnit.MILLISECONDS.toNanos(millis));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -1,8 +1,11 @@
 package dev.handover.replication;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.TestEnvironment;
 import dev.handover.event.HaEvent;
+import dev.handover.internal.Environment;
 import dev.handover.replication.storage.FaultyDisk;
 import dev.handover.replication.storage.StorageOptions;
 import dev.handover.replication.transport.Transport;
@@ -15,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -27,9 +31,11 @@ public final class TestCluster implements AutoCloseable {
     static final GroupId GROUP = GroupId.of("g");
     static final Duration LONG = Duration.ofSeconds(20);
 
-    final InMemoryConfigurationStore store = new InMemoryConfigurationStore();
-    final InMemoryNetwork network = new InMemoryNetwork();
-    final InMemoryLogStores logs = new InMemoryLogStores();
+    final Environment environment = TestEnvironment.current();
+    final InMemoryConfigurationStore store = new InMemoryConfigurationStore(environment);
+    final InMemoryNetwork network = new InMemoryNetwork(environment);
+    final InMemoryLogStores logs = new InMemoryLogStores(environment);
+    private final Path unused = environment == Environment.SYSTEM ? Path.of("unused") : SimulatedTests.directory();
     final Map<String, Running> running = new LinkedHashMap<>();
     Consumer<HaNode.Builder> settings = builder -> {};
     /** Where real logs live; null for logs in memory. */
@@ -53,13 +59,11 @@ public final class TestCluster implements AutoCloseable {
     public record Running(HaNode node, ReplicatedLog log, Journal journal, List<HaEvent> seen) {
         /** The events so far, those included that were published and are still on their way to listeners. */
         public List<HaEvent> events() {
-            CountDownLatch told = new CountDownLatch(1);
-            node.events().execute(told::countDown);
-            try {
-                told.await(1, TimeUnit.SECONDS); // in vain if the node is closed: then all have been told
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
+            CompletableFuture<Boolean> told = new CompletableFuture<>();
+            node.events().execute(() -> told.complete(true));
+            Environment environment = TestEnvironment.current();
+            // in vain if the node is closed: then all listeners were called
+            environment.join(environment.timers().completeOnTimeout(told, false, 1, TimeUnit.SECONDS));
             return seen;
         }
     }
@@ -118,13 +122,7 @@ public final class TestCluster implements AutoCloseable {
 
         @Override
         public byte[] apply(Command command) {
-            try {
-                if (!allowed.await(20, TimeUnit.SECONDS)) {
-                    throw new IllegalStateException("the test has not allowed it within 20 s");
-                }
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-            }
+            Await.open("the test allows the state machine to continue", allowed);
             return super.apply(command);
         }
     }
@@ -166,7 +164,7 @@ public final class TestCluster implements AutoCloseable {
         HaNode.Builder builder = HaNode.builder(NodeId.of(id))
                 .configurationStore(store.connect())
                 .transport(transports.get())
-                .dataDirectory(onDisk == null ? Path.of("unused") : onDisk.resolve(id));
+                .dataDirectory(onDisk == null ? unused.resolve(id) : onDisk.resolve(id));
         if (onDisk == null) {
             builder.logStores(logs);
         } else if (faultyDisks != null) {

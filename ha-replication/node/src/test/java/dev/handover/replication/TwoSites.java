@@ -7,6 +7,7 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Role;
+import dev.handover.TestEnvironment;
 import dev.handover.replication.SiteStatus.State;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.TestCluster.SnapshotJournal;
@@ -32,7 +33,7 @@ import java.util.stream.Stream;
 public final class TwoSites implements AutoCloseable {
     public final List<String> home;
     public final List<String> second;
-    final InMemoryNetwork network = new InMemoryNetwork();
+    final InMemoryNetwork network = new InMemoryNetwork(TestEnvironment.current());
     public final Map<String, Running> running = new ConcurrentHashMap<>();
     Consumer<HaNode.Builder> settings = builder -> {};
 

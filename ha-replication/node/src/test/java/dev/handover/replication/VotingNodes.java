@@ -2,6 +2,7 @@ package dev.handover.replication;
 
 import dev.handover.Await;
 import dev.handover.NodeId;
+import dev.handover.TestEnvironment;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VoterStatus;
 import dev.handover.replication.admin.VoterClient;
@@ -23,7 +24,7 @@ public final class VotingNodes implements AutoCloseable {
     private static final String VOTERS = "a=memory:97,b=memory:98,c=memory:99";
 
     private final Path directory;
-    private final InMemoryNetwork network = new InMemoryNetwork();
+    private final InMemoryNetwork network = new InMemoryNetwork(TestEnvironment.current());
     private final Map<String, HaNode> nodes = new TreeMap<>();
     private int tools = 1000;
 

@@ -32,14 +32,19 @@ final class CounterWorkload implements Workload {
         long number = 1 + instance.random.nextInt(1_000_000);
         switch (instance.random.nextInt(10)) {
             case 0 -> history.make(instance, key, new Call<>("remove", old -> 0L, Long::equals), counter::remove);
-            case 1 -> history.make(
-                    instance, key, new Call<>("set " + number, old -> number, Long::equals), () -> counter.set(number));
+            case 1 ->
+                history.make(
+                        instance,
+                        key,
+                        new Call<>("set " + number, old -> number, Long::equals),
+                        () -> counter.set(number));
             case 2, 3, 4 -> get(instance, key);
-            default -> history.make(
-                    instance,
-                    key,
-                    new Call<>("add " + number, old -> old + number, (old, answer) -> answer.equals(old + number)),
-                    () -> counter.add(number));
+            default ->
+                history.make(
+                        instance,
+                        key,
+                        new Call<>("add " + number, old -> old + number, (old, answer) -> answer.equals(old + number)),
+                        () -> counter.add(number));
         }
     }
 

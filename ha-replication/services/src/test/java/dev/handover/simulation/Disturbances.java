@@ -63,8 +63,9 @@ final class Disturbances {
 
     boolean any(Kind kind, Machine machine, long fromNanos, long toNanos) {
         return periods.stream()
-                .anyMatch(period ->
-                        period.kind == kind && period.machines.contains(machine) && period.overlaps(fromNanos, toNanos));
+                .anyMatch(period -> period.kind == kind
+                        && period.machines.contains(machine)
+                        && period.overlaps(fromNanos, toNanos));
     }
 
     /** Returns whether what was acknowledged at this time or later may have been lost. */

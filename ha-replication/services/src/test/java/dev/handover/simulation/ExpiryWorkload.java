@@ -57,11 +57,13 @@ final class ExpiryWorkload implements Workload {
     }
 
     private void read(Instance instance, Entry entry) {
-        Outcome<String> read = instance.call("get " + entry.key, () -> map(instance).get(entry.key));
+        Outcome<String> read =
+                instance.call("get " + entry.key, () -> map(instance).get(entry.key));
         if (!read.succeeded() || isUnpromised(entry)) {
             return;
         }
-        long tolerance = world.disturbances.any(Kind.SILENCE, 0, world.now()) ? DISTURBED_TOLERANCE_NANOS : TOLERANCE_NANOS;
+        long tolerance =
+                world.disturbances.any(Kind.SILENCE, 0, world.now()) ? DISTURBED_TOLERANCE_NANOS : TOLERANCE_NANOS;
         world.counts.add(read.value() == null ? "entry has expired" : "entry lives");
         if (read.value() == null) {
             long livedNanos = read.endedNanos() - entry.putNanos;
@@ -85,6 +87,7 @@ final class ExpiryWorkload implements Workload {
 
     @Override
     public void checkAtEnd() {
-        entries.forEach(entry -> read(Plan.pick(world.random, world.leadingSite().running()), entry));
+        entries.forEach(
+                entry -> read(Plan.pick(world.random, world.leadingSite().running()), entry));
     }
 }

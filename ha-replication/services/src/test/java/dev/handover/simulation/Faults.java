@@ -45,12 +45,17 @@ final class Faults {
                 new Fault("pause", this::pause),
                 new Fault("isolation", machine -> cut(machine, world.machines(), true)),
                 new Fault("cut", machine -> cut(machine, List.of(anyMachine()), true)),
-                new Fault("one-way cut", machine -> cut(machine, world.shuffled(world.machines()).subList(0, 2), false)),
+                new Fault(
+                        "one-way cut",
+                        machine -> cut(machine, world.shuffled(world.machines()).subList(0, 2), false)),
                 new Fault("slow link", this::slowLink),
-                new Fault("connection reset", machine -> world.network.resetConnections(machine.host, anyMachine().host)),
+                new Fault(
+                        "connection reset", machine -> world.network.resetConnections(machine.host, anyMachine().host)),
                 new Fault("slow disk", this::slowDisk),
                 new Fault("failing disk", machine -> breakDisk(machine, () -> machine.disk.failSyncs(true))),
-                new Fault("full disk", machine -> breakDisk(machine, () -> machine.disk.capacity(machine.disk.usedBytes()))),
+                new Fault(
+                        "full disk",
+                        machine -> breakDisk(machine, () -> machine.disk.capacity(machine.disk.usedBytes()))),
                 new Fault("wall clock", this::shiftWallClock),
                 new Fault("transfer", this::transfer),
                 new Fault("all but one killed", this::killOthers));
@@ -172,7 +177,8 @@ final class Faults {
     }
 
     private void slowDisk(Machine machine) {
-        long nanos = Duration.ofMillis(Plan.pick(world.random, List.of(3, 40, 60_000))).toNanos();
+        long nanos = Duration.ofMillis(Plan.pick(world.random, List.of(3, 40, 60_000)))
+                .toNanos();
         during(Kind.OTHER, List.of(machine), () -> machine.disk.syncTime(nanos), () -> machine.disk.syncTime(0));
     }
 
@@ -200,7 +206,9 @@ final class Faults {
         Instance instance = machine.instance();
         instance.spawn("operator", () -> {
             for (ReplicatedLog log : instance.logs()) {
-                log.transferTo(target).whenComplete((result, failure) -> world.note("transfer: " + (failure == null ? result : failure)));
+                log.transferTo(target)
+                        .whenComplete(
+                                (result, failure) -> world.note("transfer: " + (failure == null ? result : failure)));
             }
         });
         world.sleep(100);

@@ -85,7 +85,7 @@ final class Instance {
         this.machine = machine;
         this.process = process;
         random = world.simulator.newRandom();
-        root = Machine.mount(machine.disk, process);
+        root = process.mount(machine.disk);
     }
 
     void start() {
@@ -120,7 +120,8 @@ final class Instance {
             shared = SharedState.of(log, state);
             inSyncNanos = Long.MAX_VALUE;
             log.awaitReady(Duration.ofDays(1))
-                    .thenRun(() -> inSyncNanos = world.now() + world.plan.commandTimeout().toNanos());
+                    .thenRun(() -> inSyncNanos =
+                            world.now() + world.plan.commandTimeout().toNanos());
         }
         if (world.groups.contains(MAILS)) {
             mailLog = node.join(MAILS, mails);

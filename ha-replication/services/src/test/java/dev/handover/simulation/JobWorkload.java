@@ -27,7 +27,8 @@ final class JobWorkload implements Workload {
         instance.mailLog.leadership().runWhileLeading(leading -> {
             while (!Thread.currentThread().isInterrupted()) {
                 step(instance, leading);
-                instance.process.sleep(Duration.ofMillis(instance.random.nextInt(20, 300)).toNanos());
+                instance.process.sleep(
+                        Duration.ofMillis(instance.random.nextInt(20, 300)).toNanos());
             }
         });
     }

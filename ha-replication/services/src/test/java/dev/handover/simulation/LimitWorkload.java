@@ -57,7 +57,8 @@ final class LimitWorkload implements Workload {
         int whole = PERMITS * WINDOW_SECONDS;
         int most = whole * 101 / 100 + 2 * instances + (!disturbed ? 0 : strict ? instances * PERMITS / 4 : whole);
         int given = givenNanos.size() - firstInWindow;
-        world.check(given <= most, () -> given + " permits of a limit of " + whole + " in ten seconds; strict: " + strict);
+        world.check(
+                given <= most, () -> given + " permits of a limit of " + whole + " in ten seconds; strict: " + strict);
     }
 
     @Override

@@ -64,7 +64,8 @@ final class ListenerWorkload implements Workload {
 
     @Override
     public void checkAtEnd() {
-        SharedMap<String, String> map = world.leadingSite().running().get(0).shared.map(MAP);
+        SharedMap<String, String> map =
+                world.leadingSite().running().get(0).shared.map(MAP);
         world.sleep(400); // the last times to live end
         map.view().forEach((key, value) -> {
             if (value.equals(UNREADABLE)) {

@@ -64,7 +64,8 @@ final class LockWorkload implements Workload {
 
     private void use(Instance instance, String name) {
         Duration patience = Duration.ofMillis(Plan.pick(instance.random, List.of(0, 200, 3000)));
-        Outcome<SharedLock> got = instance.call("tryLock " + name, patience, () -> instance.shared.tryLock(name, patience));
+        Outcome<SharedLock> got =
+                instance.call("tryLock " + name, patience, () -> instance.shared.tryLock(name, patience));
         if (got.value() == null) {
             return;
         }
@@ -88,7 +89,10 @@ final class LockWorkload implements Workload {
         world.check(
                 earlier.token < later.token || earlier.gotNanos >= later.askedNanos,
                 () -> "tokens go back: " + later + " after " + earlier);
-        if (earlier.closed || !earlier.name.equals(later.name) || earlier.token > later.token || !earlier.instance.runs()) {
+        if (earlier.closed
+                || !earlier.name.equals(later.name)
+                || earlier.token > later.token
+                || !earlier.instance.runs()) {
             return;
         }
         world.counts.add("lock taken from a silent owner");

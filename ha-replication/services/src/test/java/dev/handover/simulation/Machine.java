@@ -2,10 +2,6 @@ package dev.handover.simulation;
 
 import dev.handover.testkit.internal.SimulatedProcess;
 import dev.handover.testkit.internal.files.SimulatedDisk;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.FileSystem;
-import java.nio.file.Path;
 import java.time.Duration;
 
 /** The place of one node: an address, a disk and clocks that outlast its processes. */
@@ -58,19 +54,6 @@ final class Machine {
         SimulatedProcess process = world.simulator.newProcess(processName, rate);
         process.shiftWallClock(wallClockAhead);
         return process;
-    }
-
-    /** Returns the root of a disk as the process sees it until it is killed. */
-    static Path mount(SimulatedDisk disk, SimulatedProcess process) {
-        FileSystem files = disk.mount(process);
-        process.whenKilled(() -> {
-            try {
-                files.close();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
-        return files.getPath("/");
     }
 
     void kill() {

@@ -44,41 +44,58 @@ final class MapWorkload implements Workload {
         String value = String.valueOf(++lastValue);
         String expected = seen[0];
         switch (instance.random.nextInt(9)) {
-            case 0 -> history.make(instance, key, new Call<>("put " + value, old -> value, (old, any) -> true), () -> {
-                map.put(key, value);
-                seen[0] = value;
-                return true;
-            });
-            case 1 -> history.make(
-                    instance,
-                    key,
-                    new Call<>("putIfAbsent " + value, old -> old.isEmpty() ? value : old, String::equals),
-                    () -> text(map.putIfAbsent(key, value)));
-            case 2 -> history.make(
-                    instance,
-                    key,
-                    new Call<>("remove", old -> ABSENT, (old, answer) -> answer.equals(!old.isEmpty())),
-                    () -> map.remove(key));
-            case 3 -> history.make(
-                    instance,
-                    key,
-                    new Call<>(
-                            "replace " + expected + " by " + value,
-                            old -> old.equals(expected) ? value : old,
-                            (old, answer) -> answer.equals(old.equals(expected))),
-                    () -> map.replace(key, expected, value));
-            case 4, 5 -> history.make(
-                    instance,
-                    key,
-                    new Call<>("append " + value, old -> old + "+" + value, (old, answer) -> answer.equals(old + "+" + value)),
-                    () -> map.compute(key, old -> text(old) + "+" + value));
-            case 6 -> history.make(instance, key, new Call<>("view", null, String::equals), () -> text(map.view().get(key)));
+            case 0 ->
+                history.make(instance, key, new Call<>("put " + value, old -> value, (old, any) -> true), () -> {
+                    map.put(key, value);
+                    seen[0] = value;
+                    return true;
+                });
+            case 1 ->
+                history.make(
+                        instance,
+                        key,
+                        new Call<>("putIfAbsent " + value, old -> old.isEmpty() ? value : old, String::equals),
+                        () -> text(map.putIfAbsent(key, value)));
+            case 2 ->
+                history.make(
+                        instance,
+                        key,
+                        new Call<>("remove", old -> ABSENT, (old, answer) -> answer.equals(!old.isEmpty())),
+                        () -> map.remove(key));
+            case 3 ->
+                history.make(
+                        instance,
+                        key,
+                        new Call<>(
+                                "replace " + expected + " by " + value,
+                                old -> old.equals(expected) ? value : old,
+                                (old, answer) -> answer.equals(old.equals(expected))),
+                        () -> map.replace(key, expected, value));
+            case 4, 5 ->
+                history.make(
+                        instance,
+                        key,
+                        new Call<>(
+                                "append " + value,
+                                old -> old + "+" + value,
+                                (old, answer) -> answer.equals(old + "+" + value)),
+                        () -> map.compute(key, old -> text(old) + "+" + value));
+            case 6 ->
+                history.make(
+                        instance,
+                        key,
+                        new Call<>("view", null, String::equals),
+                        () -> text(map.view().get(key)));
             default -> get(instance, key);
         }
     }
 
     private void get(Instance instance, String key) {
-        history.make(instance, key, new Call<>("get", null, String::equals), () -> text(instance.shared.map("map").get(key)));
+        history.make(
+                instance,
+                key,
+                new Call<>("get", null, String::equals),
+                () -> text(instance.shared.map("map").get(key)));
     }
 
     private void readOwnWrite(Instance instance) {
@@ -90,7 +107,8 @@ final class MapWorkload implements Workload {
             return true;
         });
         if (put.succeeded()) {
-            Outcome<String> read = instance.call("local view", () -> own.view(Consistency.LOCAL).get(key));
+            Outcome<String> read = instance.call(
+                    "local view", () -> own.view(Consistency.LOCAL).get(key));
             world.counts.add("own write read");
             world.check(
                     !read.succeeded() || value.equals(read.value()) || world.disturbances.lossSince(put.beganNanos()),

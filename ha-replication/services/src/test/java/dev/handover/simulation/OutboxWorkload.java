@@ -44,7 +44,8 @@ final class OutboxWorkload implements Workload {
 
     private void submit(Instance instance) {
         long number = ++lastNumber;
-        Outcome<byte[]> answer = instance.await("mail " + number, () -> instance.mailLog.submit(MailMachine.encode(number)));
+        Outcome<byte[]> answer =
+                instance.await("mail " + number, () -> instance.mailLog.submit(MailMachine.encode(number)));
         if (answer.succeeded()) {
             acknowledged.put(number, answer.beganNanos());
         } else if (!answer.isUnknown()) {
@@ -58,7 +59,8 @@ final class OutboxWorkload implements Workload {
             if (dice == 0) {
                 throw new IOException("the receiver does not answer");
             } else if (dice < 4) {
-                instance.process.sleep(Duration.ofMillis(instance.random.nextInt(700)).toNanos());
+                instance.process.sleep(
+                        Duration.ofMillis(instance.random.nextInt(700)).toNanos());
             }
             if (instance.process.isAlive()) {
                 receive(message.id(), MailMachine.decode(message.payload()));
@@ -85,7 +87,8 @@ final class OutboxWorkload implements Workload {
         List<Long> state = stateOf(world.leadingSite().running().get(0));
         Set<Long> applied = new HashSet<>(state);
         world.check(applied.size() == state.size(), () -> "a command was applied twice: " + state);
-        refused.forEach(number -> world.check(!applied.contains(number), () -> "the refused mail " + number + " was applied"));
+        refused.forEach(
+                number -> world.check(!applied.contains(number), () -> "the refused mail " + number + " was applied"));
         acknowledged.forEach((number, nanos) -> world.check(
                 applied.contains(number) || world.disturbances.lossSince(nanos),
                 () -> "the acknowledged mail " + number + " is lost"));
@@ -98,7 +101,10 @@ final class OutboxWorkload implements Workload {
         world.await(
                 Duration.ofSeconds(45),
                 () -> "the mails " + state + " are delivered in this order, and not " + receivedById.values(),
-                () -> receivedById.values().stream().filter(applied::contains).toList().equals(state));
+                () -> receivedById.values().stream()
+                        .filter(applied::contains)
+                        .toList()
+                        .equals(state));
     }
 
     private static List<Long> stateOf(Instance instance) {

@@ -11,7 +11,14 @@ import java.util.function.Supplier;
 public final class Runs {
 
     /** How one world has ended. {@code failure} is null if it has kept all promises. */
-    record Result(long seed, Throwable failure, long digest, long steps, long nanos, Counts counts, Supplier<List<String>> lines) {
+    record Result(
+            long seed,
+            Throwable failure,
+            long digest,
+            long steps,
+            long nanos,
+            Counts counts,
+            Supplier<List<String>> lines) {
 
         /** Writes the transcript, and returns its file. */
         Path write() {

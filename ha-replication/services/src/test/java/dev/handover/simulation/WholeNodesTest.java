@@ -51,7 +51,9 @@ class WholeNodesTest {
             Result one = Runs.run(seed);
             Result other = Runs.run(seed);
 
-            assertThat(other.lines().get()).hasSizeGreaterThan(20).isEqualTo(one.lines().get());
+            assertThat(other.lines().get())
+                    .hasSizeGreaterThan(20)
+                    .isEqualTo(one.lines().get());
             assertThat(other.digest()).isEqualTo(one.digest());
         }
     }

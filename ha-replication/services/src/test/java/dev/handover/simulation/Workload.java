@@ -11,6 +11,8 @@ interface Workload {
     /** Starts its threads on an instance that has just joined its groups, and may not be in sync yet. */
     void startOn(Instance instance);
 
-    /** Checks the whole run, when all instances are in sync and no calls are made any more. It may make calls itself. */
+    /**
+     * Checks the whole run, when all instances are in sync and no calls are made any more. It may make calls itself.
+     */
     void checkAtEnd();
 }

@@ -79,7 +79,8 @@ final class World implements AutoCloseable {
         Procedure procedure = Procedures.draw(random);
         note(plan + ", " + workloads.stream().map(World::nameOf).toList() + ", " + nameOf(procedure));
         procedure.prepare(this);
-        simulator.world().timers().every(250, TimeUnit.MILLISECONDS, () -> running().forEach(Instance::check));
+        simulator.world().timers().every(250, TimeUnit.MILLISECONDS, () -> running()
+                .forEach(Instance::check));
         startInAnyOrder(machines());
         awaitInSync();
         Faults faults = new Faults(this);
@@ -163,8 +164,9 @@ final class World implements AutoCloseable {
                         && instance.isInSync()
                         && instance.node.voterStatus().orElseThrow().missing().isEmpty()
                         && instance.statuses().stream()
-                                .allMatch(status -> status.configuration().inSync().size()
-                                        >= instance.machine.site.machines.size()));
+                                .allMatch(status ->
+                                        status.configuration().inSync().size()
+                                                >= instance.machine.site.machines.size()));
     }
 
     void awaitInSync() {
@@ -228,7 +230,9 @@ final class World implements AutoCloseable {
         counts.add(failure == null ? "call succeeded" : "call failed: " + failure.retry());
         if (failure != null) {
             transcript.note(what + " failed: " + failure);
-            check(!mustServe(instance, beganNanos), () -> what + " on " + instance + " fails without a fault: " + failure);
+            check(
+                    !mustServe(instance, beganNanos),
+                    () -> what + " on " + instance + " fails without a fault: " + failure);
         }
     }
 

@@ -1,9 +1,8 @@
 package dev.handover.replication;
 
-import dev.handover.internal.Environment;
-import dev.handover.Registration;
-import java.time.Duration;
 import dev.handover.NodeId;
+import dev.handover.Registration;
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.transport.Envelope;
@@ -11,6 +10,7 @@ import dev.handover.replication.transport.Hello;
 import dev.handover.replication.transport.Transport;
 import dev.handover.replication.transport.TransportListener;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,10 +23,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -65,7 +61,7 @@ public final class InMemoryNetwork implements AutoCloseable {
     }
 
     /** Creates a network whose threads and delays are those of this environment. */
-    InMemoryNetwork(Environment environment) {
+    public InMemoryNetwork(Environment environment) {
         this.environment = environment;
         dialler = environment.newPool("in-memory-network", 1, IDLE);
         redialling = environment.timers().every(REDIAL_MILLIS, TimeUnit.MILLISECONDS, this::dialAll);
@@ -364,9 +360,9 @@ public final class InMemoryNetwork implements AutoCloseable {
             if (!executor.isShutdown()) {
                 waiting.incrementAndGet();
                 executor.execute(() -> {
- waiting.decrementAndGet();
- call.run();
-});
+                    waiting.decrementAndGet();
+                    call.run();
+                });
             }
         }
 

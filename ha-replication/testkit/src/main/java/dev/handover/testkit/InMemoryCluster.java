@@ -5,18 +5,17 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Role;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.internal.Environment;
+import dev.handover.internal.ManagedThread;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.InMemoryConfigurationStore;
-import dev.handover.replication.InMemoryNetwork;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.TestNodes;
 import dev.handover.replication.internal.HostedStateMachine;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -26,10 +25,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -53,16 +50,24 @@ import org.jspecify.annotations.Nullable;
  * have reached the described state, and fail with an {@link AssertionError} after 30 seconds. They may be called from
  * any thread.
  *
- * <p><b>Time.</b> Threads run in real time. A node that is cut off or paused is replaced after the failure timeout,
- * which is 500 ms unless the settings change it. Only the time that a state machine sees, {@link
- * dev.handover.replication.Command#timestampMillis}, can be moved forward: see {@link #advance}.
+ * <p><b>Time.</b> After {@link #start}, threads run in real time. After {@link #simulate}, one thread runs at a time,
+ * time passes only while the test waits, and the seed decides all orders and delays, so that it repeats a failure. A
+ * node that is cut off or paused is replaced after the failure timeout, which is 500 ms unless the settings change it.
  *
  * @param <M> the state machine
  */
 public final class InMemoryCluster<M extends StateMachine> implements AutoCloseable {
     private static final GroupId GROUP = GroupId.of("test");
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final long FAILURE_WITHIN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(20);
+
+    /** A part of the application that runs on a node, see {@link #runOnEachNode}. */
+    @FunctionalInterface
+    public interface NodeTask {
+
+        /** Runs on a thread of its own, and may block. {@code node} is the name of the node. */
+        void run(String node) throws Exception;
+    }
 
     /** A running or paused node. */
     private static final class Member<M> {
@@ -70,28 +75,33 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
         final ReplicatedLog log;
         final M machine;
         final ConfigurationStore store;
+        final Environment process;
+        final List<ManagedThread> tasks = new CopyOnWriteArrayList<>();
+        volatile boolean ending;
 
         @Nullable
         Runnable resume;
 
-        Member(HaNode node, ReplicatedLog log, M machine, ConfigurationStore store) {
+        Member(HaNode node, ReplicatedLog log, M machine, ConfigurationStore store, Environment process) {
             this.node = node;
             this.log = log;
             this.machine = machine;
             this.store = store;
+            this.process = process;
         }
     }
 
     private final SortedSet<String> names = new TreeSet<>();
     private final Supplier<M> machines;
     private final Consumer<HaNode.Builder> settings;
-    private final InMemoryConfigurationStore store = new InMemoryConfigurationStore();
-    private final InMemoryNetwork network = new InMemoryNetwork();
-    private final TestNodes disks = new TestNodes();
+    private final Hosts hosts;
+    private final ClusterWaits waits;
+    private final InMemoryConfigurationStore store;
+    private final List<NodeTask> tasks = new CopyOnWriteArrayList<>();
     private final AtomicLong aheadMillis = new AtomicLong();
     private final SortedMap<String, Member<M>> running = new TreeMap<>();
 
-    private InMemoryCluster(int nodes, Supplier<M> machines, Consumer<HaNode.Builder> settings) {
+    private InMemoryCluster(int nodes, Supplier<M> machines, Consumer<HaNode.Builder> settings, Supplier<Hosts> world) {
         this.machines = Objects.requireNonNull(machines, "machines");
         this.settings = Objects.requireNonNull(settings, "settings");
         if (nodes < 1 || nodes > 9) {
@@ -100,6 +110,9 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
         for (int i = 1; i <= nodes; i++) {
             names.add("node-" + i);
         }
+        hosts = world.get();
+        waits = new ClusterWaits(hosts);
+        store = new InMemoryConfigurationStore(hosts.environment());
     }
 
     /**
@@ -117,12 +130,33 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
      */
     public static <M extends StateMachine> InMemoryCluster<M> start(
             int nodes, Supplier<M> machines, Consumer<HaNode.Builder> settings) {
-        InMemoryCluster<M> cluster = new InMemoryCluster<>(nodes, machines, settings);
+        return launchAll(new InMemoryCluster<>(nodes, machines, settings, RealTimeHosts::new));
+    }
+
+    /**
+     * Starts a cluster on simulated time, and waits until all nodes are in sync. The same seed and the same calls give
+     * the same run. Only the calling thread, tasks of {@link #runOnEachNode} and callbacks of the nodes may use it.
+     *
+     * <p>They wait through the cluster or its nodes: with {@link #sleep}, {@link #await}, the blocking methods of a
+     * node, and {@code get} or {@code join} of its futures and their stages. {@code Thread.sleep}, latches, queues and
+     * {@code CompletableFuture.allOf} stop the whole cluster while they wait.
+     */
+    public static <M extends StateMachine> InMemoryCluster<M> simulate(long seed, int nodes, Supplier<M> machines) {
+        return simulate(seed, nodes, machines, builder -> {});
+    }
+
+    /** Starts a cluster on simulated time with other settings, see {@link #simulate(long, int, Supplier)}. */
+    public static <M extends StateMachine> InMemoryCluster<M> simulate(
+            long seed, int nodes, Supplier<M> machines, Consumer<HaNode.Builder> settings) {
+        return launchAll(new InMemoryCluster<>(nodes, machines, settings, () -> new SimulatedHosts(seed)));
+    }
+
+    private static <M extends StateMachine> InMemoryCluster<M> launchAll(InMemoryCluster<M> cluster) {
         try {
             for (String name : cluster.names) {
                 cluster.launch(name);
                 ReplicatedLog log = cluster.log(name); // below minInSync, it cannot be ready before the next ones run
-                await(() -> name + " is in the in-sync set: " + log, () -> isInSyncSet(log.status()));
+                cluster.waits.until(() -> name + " is in the in-sync set: " + log, () -> isInSyncSet(log.status()));
             }
             cluster.awaitInSync();
             return cluster;
@@ -141,6 +175,49 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
     /** Returns the names of the running nodes, including paused ones. */
     public synchronized SortedSet<String> nodes() {
         return new TreeSet<>(running.keySet());
+    }
+
+    /** Returns a running node, for example to join shared state. A restart makes a new one. */
+    public HaNode node(String node) {
+        return member(node).node;
+    }
+
+    /**
+     * Runs the task on each node: now on those that run, and again after each restart. It ends with its node: by an
+     * interrupt in real time, and by an {@link Error} from its wait in a simulation. If it throws before that, {@link
+     * #failOver}, {@link #awaitSame} or {@link #close} fails with its exception.
+     */
+    public void runOnEachNode(NodeTask task) {
+        tasks.add(Objects.requireNonNull(task, "task"));
+        members().forEach((name, member) -> spawn(name, member, task));
+    }
+
+    private void spawn(String name, Member<M> member, NodeTask task) {
+        ManagedThread thread = member.process.newThread("application-" + name, () -> {
+            try {
+                task.run(name);
+            } catch (Throwable e) {
+                if (!member.ending) { // afterwards, failures are what the end of a process looks like
+                    waits.taskFailed(name, e);
+                }
+            }
+        });
+        member.tasks.add(thread);
+        thread.start();
+    }
+
+    /** Waits for this time of the cluster. It replaces {@link Thread#sleep} in tests and in their tasks. */
+    public void sleep(Duration time) throws InterruptedException {
+        hosts.environment().sleep(TimeUnit.NANOSECONDS.convert(time));
+    }
+
+    /**
+     * Waits until the condition is true.
+     *
+     * @param what describes the condition, for the message of a failure
+     */
+    public void await(String what, Callable<Boolean> condition) {
+        waits.until(() -> what, condition);
     }
 
     /** Returns a node's replica, for submitting commands and reading on that node. */
@@ -162,7 +239,8 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
      */
     public <T extends @Nullable Object> T read(String node, Function<M, T> view) {
         Member<M> member = member(node);
-        return get("read on " + node, member.log.read(Consistency.LINEARIZABLE, () -> view.apply(member.machine)));
+        return waits.get(
+                "read on " + node, member.log.read(Consistency.LINEARIZABLE, () -> view.apply(member.machine)));
     }
 
     /**
@@ -172,14 +250,17 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
      * @throws AssertionError if the states stay different; the message shows them
      */
     public <T extends @Nullable Object> T awaitSame(Function<M, T> view) {
+        waits.checkTasks();
         SortedMap<String, T> seen = new TreeMap<>();
-        await(() -> "the nodes have different states: " + seen, () -> {
+        waits.until(() -> "the nodes have different states: " + seen, () -> {
             seen.clear();
             for (String node : nodes()) {
                 Member<M> member = member(node);
                 seen.put(
                         node,
-                        get("read on " + node, member.log.read(Consistency.LOCAL, () -> view.apply(member.machine))));
+                        waits.get(
+                                "read on " + node,
+                                member.log.read(Consistency.LOCAL, () -> view.apply(member.machine))));
             }
             return seen.values().stream().distinct().count() == 1;
         });
@@ -189,7 +270,7 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
     /** Returns the name of the leader. */
     public String leader() {
         String[] leader = new String[1];
-        await(() -> "no node leads: " + statuses(), () -> {
+        waits.until(() -> "no node leads: " + statuses(), () -> {
             long newest = -1;
             for (Map.Entry<String, Member<M>> entry : members().entrySet()) {
                 GroupStatus status = entry.getValue().log.status();
@@ -208,7 +289,7 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
         member(node);
         String leader = leader();
         if (!leader.equals(node)) {
-            get("transfer to " + node, log(leader).transferTo(NodeId.of(node)));
+            waits.get("transfer to " + node, log(leader).transferTo(NodeId.of(node)));
         }
     }
 
@@ -219,6 +300,52 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
         Member<M> member = remove(node);
         letGoOn(member);
         TestNodes.crash(member.node);
+        ended(node, member);
+    }
+
+    private void ended(String node, Member<M> member) {
+        hosts.ended(node);
+        member.tasks.forEach(ManagedThread::interrupt);
+    }
+
+    /**
+     * Lets the leader fail within the next milliseconds, and waits until another node leads and all are in sync again.
+     * The leader is killed and restarted, stopped and restarted, paused, or isolated; a simulation's seed chooses.
+     *
+     * @return the name of the former leader
+     * @throws IllegalStateException if fewer than two nodes run
+     */
+    public String failOver() {
+        if (nodes().size() < 2) {
+            throw new IllegalStateException("no other node can take over, because only " + nodes() + " run");
+        }
+        Environment environment = hosts.environment();
+        environment.park(environment.random().nextLong(FAILURE_WITHIN_NANOS));
+        String leader = leader();
+        int way = environment.random().nextInt(4);
+        switch (way) {
+            case 0 -> kill(leader);
+            case 1 -> stop(leader);
+            case 2 -> pause(leader);
+            default -> isolate(leader);
+        }
+        waits.until(() -> "another node than " + leader + " leads: " + statuses(), () -> statuses().entrySet().stream()
+                .anyMatch(
+                        node -> !node.getKey().equals(leader) && node.getValue().role() == Role.LEADER));
+        switch (way) {
+            case 0, 1 -> restart(leader);
+            case 2 -> resume(leader);
+            default -> heal();
+        }
+        waits.until(() -> "the nodes agree on the in-sync set: " + statuses(), this::agreeOnConfiguration);
+        awaitInSync();
+        waits.checkTasks();
+        return leader;
+    }
+
+    /** A former leader considers itself in sync until it learns of its successor. */
+    private boolean agreeOnConfiguration() {
+        return statuses().values().stream().map(GroupStatus::epoch).distinct().count() == 1;
     }
 
     /** Kills the leader and returns its name. */
@@ -233,6 +360,7 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
         Member<M> member = remove(node);
         letGoOn(member);
         member.node.close();
+        ended(node, member);
     }
 
     /** Restarts a node that was killed or stopped, with its disk and a new state machine. */
@@ -252,7 +380,7 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
         Member<M> member = member(node);
         synchronized (member) {
             if (member.resume == null) {
-                member.resume = checked("pause of " + node, () -> TestNodes.pause(member.node));
+                member.resume = ClusterWaits.checked("pause of " + node, () -> hosts.pause(member.node));
             }
         }
     }
@@ -269,20 +397,18 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
     public void cut(String one, String other) {
         member(one);
         member(other);
-        network.cutSilently(NodeId.of(one), NodeId.of(other));
+        hosts.cut(one, other);
     }
 
     /** Disconnects a node from all others and from the configuration store. */
     public void isolate(String node) {
         store.reachable(member(node).store, false);
-        names.stream()
-                .filter(other -> !other.equals(node))
-                .forEach(other -> network.cutSilently(NodeId.of(node), NodeId.of(other)));
+        names.stream().filter(other -> !other.equals(node)).forEach(other -> hosts.cut(node, other));
     }
 
     /** Lets all messages pass again. */
     public void heal() {
-        network.heal();
+        hosts.heal();
         members().values().forEach(member -> store.reachable(member.store, true));
     }
 
@@ -302,7 +428,7 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
         for (Member<M> member : members().values()) {
             synchronized (member) {
                 if (member.resume == null) {
-                    checked("clock of " + member.node.id(), () -> {
+                    ClusterWaits.checked("clock of " + member.node.id(), () -> {
                         TestNodes.tick(member.node);
                         return true;
                     });
@@ -325,43 +451,56 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
 
     /** Waits until all running nodes are in sync. */
     public void awaitInSync() {
-        members().forEach((name, member) -> get(name + " in sync", member.log.awaitInSync(PATIENCE)));
+        members()
+                .forEach((name, member) -> waits.get(name + " in sync", member.log.awaitInSync(ClusterWaits.PATIENCE)));
     }
 
-    /** Stops all nodes. Closing twice has no effect. */
+    /**
+     * Stops all nodes. Closing twice has no effect.
+     *
+     * @throws AssertionError if a task of {@link #runOnEachNode} has failed, and no other method has reported it
+     */
     @Override
     public void close() {
-        List<Member<M>> all;
+        Map<String, Member<M>> all;
         synchronized (this) {
-            all = new ArrayList<>(running.values());
+            all = members();
             running.clear();
         }
-        all.forEach(InMemoryCluster::letGoOn);
-        all.forEach(member -> TestNodes.crash(member.node));
-        store.close();
-        network.close();
+        all.values().forEach(member -> member.ending = true);
+        all.values().forEach(InMemoryCluster::letGoOn);
+        try {
+            all.forEach((name, member) -> {
+                TestNodes.crash(member.node);
+                ended(name, member);
+            });
+            store.close();
+        } finally {
+            hosts.close();
+        }
+        waits.checkTasks();
     }
 
     private void launch(String name) {
         ConfigurationStore connection = store.connect();
-        HaNode.Builder builder = HaNode.builder(NodeId.of(name))
-                .configurationStore(connection)
-                .transport(network.transport())
-                .dataDirectory(Path.of("in-memory"))
-                .commandTimeout(COMMAND_TIMEOUT);
-        TestNodes.clock(disks.inMemory(builder), () -> System.currentTimeMillis() + aheadMillis.get());
+        HaNode.Builder builder =
+                HaNode.builder(NodeId.of(name)).configurationStore(connection).commandTimeout(COMMAND_TIMEOUT);
+        Environment process = hosts.equip(name, builder);
+        TestNodes.clock(builder, () -> process.currentTimeMillis() + aheadMillis.get());
         settings.accept(builder);
         HaNode node = builder.start();
+        Member<M> member;
         try {
             M machine = Objects.requireNonNull(machines.get(), "the supplier of state machines returned null");
-            Member<M> member = new Member<>(node, node.join(GROUP, machine), machine, connection);
-            synchronized (this) {
-                running.put(name, member);
-            }
+            member = new Member<>(node, node.join(GROUP, machine), machine, connection, process);
         } catch (RuntimeException | Error e) {
             node.close();
             throw e;
         }
+        synchronized (this) {
+            running.put(name, member);
+        }
+        tasks.forEach(task -> spawn(name, member, task));
     }
 
     private synchronized Map<String, Member<M>> members() {
@@ -373,7 +512,9 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
     }
 
     private synchronized Member<M> remove(String node) {
-        return known(node, running.remove(node));
+        Member<M> member = known(node, running.remove(node));
+        member.ending = true;
+        return member;
     }
 
     private Member<M> known(String node, @Nullable Member<M> member) {
@@ -396,38 +537,5 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
         Map<String, GroupStatus> all = new TreeMap<>();
         members().forEach((name, member) -> all.put(name, member.log.status()));
         return all;
-    }
-
-    private static <T extends @Nullable Object> T get(String what, CompletableFuture<T> future) {
-        try {
-            return future.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-        } catch (ExecutionException e) {
-            throw new AssertionError(what + " failed: " + e.getCause(), e.getCause());
-        } catch (TimeoutException e) {
-            throw new AssertionError("not within " + PATIENCE.toSeconds() + " s: " + what, e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while waiting: " + what, e);
-        }
-    }
-
-    private static void await(Supplier<String> what, Callable<Boolean> condition) {
-        checked("the cluster", () -> {
-            TestNodes.await(PATIENCE, what, condition);
-            return true;
-        });
-    }
-
-    private static <T> T checked(String what, Callable<T> call) {
-        try {
-            return call.call();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while waiting: " + what, e);
-        } catch (RuntimeException e) {
-            throw e;
-        } catch (Exception e) {
-            throw new IllegalStateException(what + " failed: " + e, e);
-        }
     }
 }

@@ -1,12 +1,14 @@
 package dev.handover.testkit.internal;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
-import dev.handover.replication.internal.threads.Answer;
 import dev.handover.internal.Environment;
 import dev.handover.internal.ManagedThread;
 import dev.handover.internal.Scheduler;
+import dev.handover.replication.internal.threads.Answer;
+import dev.handover.testkit.internal.files.SimulatedDisk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystem;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +24,10 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +48,8 @@ public final class SimulatedProcess implements Environment {
     /** The monotonic clock begins as on a machine that has just started, or on one that has run for years. */
     private final long originNanos;
 
-    private final Clock clock = ((InstantSource) () -> Instant.ofEpochMilli(currentTimeMillis())).withZone(ZoneOffset.UTC);
+    private final Clock clock =
+            ((InstantSource) () -> Instant.ofEpochMilli(currentTimeMillis())).withZone(ZoneOffset.UTC);
     private final Scheduler timers = new SimulatedScheduler(this, "handover-timer");
     private final Set<SimulatedThread> threads = new LinkedHashSet<>();
     private final List<SimulatedThread> deferred = new ArrayList<>();
@@ -106,6 +112,19 @@ public final class SimulatedProcess implements Environment {
     /** Adds an action that releases something when the process is killed, as an operating system does. */
     public void whenKilled(Runnable action) {
         whenKilled.add(action);
+    }
+
+    /** Returns the root of a disk, as this process sees it until it is killed. */
+    public Path mount(SimulatedDisk disk) {
+        FileSystem files = disk.mount(this);
+        whenKilled(() -> {
+            try {
+                files.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        return files.getPath("/");
     }
 
     /** Returns false after {@link #kill}. */

@@ -168,7 +168,7 @@ public final class Simulator implements AutoCloseable {
         if (!(Thread.currentThread() instanceof Carrier) && current != test) {
             throw new IllegalStateException("thread " + Thread.currentThread().getName()
                     + " does not belong to the simulation, and must not use its nodes;"
-                    + " start threads with InMemoryCluster.spawn");
+                    + " start threads with InMemoryCluster.runOnEachNode");
         }
     }
 

@@ -74,8 +74,8 @@ final class Watchdog implements Runnable {
     }
 
     private AssertionError report(SimulatedThread thread) {
-        AssertionError report = new AssertionError("the simulation with seed " + seed + " stands still, because thread '"
-                + thread + "' waits outside of it, at this stack." + REMEDY);
+        AssertionError report = new AssertionError("the simulation with seed " + seed
+                + " stands still, because thread '" + thread + "' waits outside of it, at this stack." + REMEDY);
         report.setStackTrace(thread.stackTrace());
         return report;
     }

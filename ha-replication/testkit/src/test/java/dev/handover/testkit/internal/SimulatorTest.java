@@ -60,7 +60,8 @@ class SimulatorTest {
         assertThatThrownBy(() -> future.get(10, SECONDS)).isInstanceOf(TimeoutException.class);
         assertThat(seconds()).isEqualTo(10);
         assertThat(future.thenApply(String::length).join()).isEqualTo(4);
-        assertThat(process.now()).isBetween(Simulator.BEGINNING.plusSeconds(1800), Simulator.BEGINNING.plusSeconds(1801));
+        assertThat(process.now())
+                .isBetween(Simulator.BEGINNING.plusSeconds(1800), Simulator.BEGINNING.plusSeconds(1801));
     }
 
     @Test
@@ -208,16 +209,18 @@ class SimulatorTest {
     void shouldRefuseAThreadOfTheSystem() {
         CompletableFuture<Void> foreign = new CompletableFuture<>();
         start("starter", () -> {
-            Thread thread = new Thread(() -> foreign.completeAsync(() -> {
-                process.timers().execute(() -> {});
-                return null;
-            }, Runnable::run));
+            Thread thread = new Thread(() -> foreign.completeAsync(
+                    () -> {
+                        process.timers().execute(() -> {});
+                        return null;
+                    },
+                    Runnable::run));
             thread.start();
             thread.join();
         });
         simulator.sleep(Duration.ofSeconds(1));
 
-        assertThatThrownBy(foreign::join).hasMessageContainingAll("does not belong to the simulation", "spawn");
+        assertThatThrownBy(foreign::join).hasMessageContainingAll("does not belong to the simulation", "runOnEachNode");
     }
 
     @Test

@@ -1,6 +1,5 @@
 package dev.handover.testkit.internal.network;
 
-import java.util.stream.Stream;
 import dev.handover.NodeId;
 import dev.handover.internal.Environment;
 import dev.handover.internal.ManagedThread;
@@ -25,6 +24,7 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The transport of a simulated process. It calls its listener on one thread of that process. */

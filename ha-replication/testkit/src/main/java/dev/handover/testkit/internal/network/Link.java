@@ -1,9 +1,9 @@
 package dev.handover.testkit.internal.network;
 
-import java.util.Set;
-import java.util.HashSet;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /** The way from one host to another. It has random numbers of its own, so other traffic does not change its delays. */

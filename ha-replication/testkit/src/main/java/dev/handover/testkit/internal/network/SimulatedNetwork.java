@@ -51,7 +51,9 @@ public final class SimulatedNetwork {
         link(other, one).meanDelay(meanDelay.toNanos());
     }
 
-    /** Ends the connections between two hosts. Messages on their way to the first are lost. Both sides connect again. */
+    /**
+     * Ends the connections between two hosts. Messages on their way to the first are lost. Both sides connect again.
+     */
     public void resetConnections(String one, String other) {
         for (Endpoint endpoint : List.copyOf(listening.values())) {
             if (endpoint.host().equals(one)) {
