@@ -10,6 +10,8 @@ final class Disturbances {
     enum Kind {
         /** The machine may not have been heard by others, or not have heard them. */
         SILENCE,
+        /** No message has reached the machine or left it. */
+        ISOLATION,
         WALL_CLOCK,
         /** No instance of the leading site ran. */
         ALL_DOWN,
@@ -66,6 +68,15 @@ final class Disturbances {
                 .anyMatch(period -> period.kind == kind
                         && period.machines.contains(machine)
                         && period.overlaps(fromNanos, toNanos));
+    }
+
+    /** Returns whether one fault of the machine has been in progress during all this time. */
+    boolean since(Kind kind, Machine machine, long nanos) {
+        return periods.stream()
+                .anyMatch(period -> period.kind == kind
+                        && period.machines.contains(machine)
+                        && period.beganNanos <= nanos
+                        && period.endedNanos == Long.MAX_VALUE);
     }
 
     /** Returns whether what was acknowledged at this time or later may have been lost. */

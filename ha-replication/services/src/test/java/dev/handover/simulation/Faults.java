@@ -43,7 +43,7 @@ final class Faults {
                 new Fault("power loss", machine -> downFor(machine, Kind.SILENCE, machine::losePower)),
                 new Fault("power loss during a write", this::losePowerDuringWrite),
                 new Fault("pause", this::pause),
-                new Fault("isolation", machine -> cut(machine, world.machines(), true)),
+                new Fault("isolation", this::isolate),
                 new Fault("cut", machine -> cut(machine, List.of(anyMachine()), true)),
                 new Fault(
                         "one-way cut",
@@ -147,6 +147,12 @@ final class Faults {
     private void pause(Machine machine) {
         Instance instance = machine.instance();
         during(Kind.SILENCE, List.of(machine), instance::pause, instance::resume);
+    }
+
+    private void isolate(Machine machine) {
+        Disturbances.Period period = world.disturbances.begin(Kind.ISOLATION, List.of(machine));
+        cut(machine, world.machines(), true);
+        period.close();
     }
 
     private void cut(Machine machine, List<Machine> from, boolean bothWays) {

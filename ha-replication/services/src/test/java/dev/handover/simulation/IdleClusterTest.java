@@ -2,12 +2,12 @@ package dev.handover.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Tier;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.StateMachine;
 import dev.handover.shared.SharedState;
-import dev.handover.GroupId;
 import dev.handover.testkit.internal.SimulatedProcess;
 import dev.handover.testkit.internal.Simulator;
 import dev.handover.testkit.internal.files.SimulatedDisk;

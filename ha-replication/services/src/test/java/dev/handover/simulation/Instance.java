@@ -162,6 +162,11 @@ final class Instance {
         return joined && !stopping && process.isAlive();
     }
 
+    /** Returns whether the shared state of this process has been in sync. */
+    boolean wasReady() {
+        return inSyncNanos != Long.MAX_VALUE;
+    }
+
     List<ReplicatedLog> logs() {
         return logs;
     }

@@ -1,7 +1,10 @@
 package dev.handover.simulation;
 
 import dev.handover.GroupId;
+import dev.handover.Role;
+import dev.handover.replication.GroupStatus;
 import dev.handover.shared.SharedLimit;
+import dev.handover.simulation.Disturbances.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +51,7 @@ final class LimitWorkload implements Workload {
         world.counts.add(strict ? "strict permit" : "permit");
         world.transcript.note("permit");
         givenAtEnd |= world.mustServe(instance, now);
+        checkKnowledge(instance);
         while (givenNanos.get(firstInWindow) <= now - WINDOW_NANOS) {
             firstInWindow++;
         }
@@ -59,6 +63,22 @@ final class LimitWorkload implements Workload {
         int given = givenNanos.size() - firstInWindow;
         world.check(
                 given <= most, () -> given + " permits of a limit of " + whole + " in ten seconds; strict: " + strict);
+    }
+
+    /** What an instance does not know is not taken for free. */
+    private void checkKnowledge(Instance instance) {
+        GroupStatus status = instance.node.status(Instance.SHARED).orElseThrow();
+        world.check(
+                instance.wasReady() || status.appliedIndex() > 0 && status.role() != Role.RECOVERING,
+                () -> instance + " gives a permit before it has been in sync: " + status);
+        boolean alone = status.configuration().inSync().size() == 1 && status.role() == Role.LEADER;
+        long unconfirmedNanos = Duration.ofMillis(250).toNanos()
+                + (world.plan.leases() ? world.plan.failureTimeout().toNanos() : 0);
+        world.check(
+                !strict
+                        || alone
+                        || !world.disturbances.since(Kind.ISOLATION, instance.machine, world.now() - unconfirmedNanos),
+                () -> instance + " gives a strict permit while it is cut off");
     }
 
     @Override

@@ -23,7 +23,7 @@ record Plan(
                 pick(random, List.of(0, 0, 1, 1, 2)),
                 Duration.ofMillis(pick(random, List.of(200, 500, 500, 1000))),
                 Duration.ofSeconds(pick(random, List.of(2, 5, 5, 15))),
-                pick(random, List.of(1, 1, 2)),
+                pick(random, List.of(1, 1, 1, 2, 2, 3)),
                 random.nextInt(5) == 0,
                 random.nextBoolean(),
                 Duration.ofNanos(pick(random, List.of(50_000, 300_000, 2_000_000))),

@@ -57,9 +57,14 @@ public final class Runs {
                 world.transcript::lines);
     }
 
-    /** Returns the first failure of these seeds in one line; empty if there is none. */
-    public static String firstFailure(long first, long seeds) {
-        for (long seed = first; seed < first + seeds; seed++) {
+    /** Returns the first failure of the first seeds that have this workload or procedure; empty if there is none. */
+    public static String firstFailure(long seeds, String className) {
+        for (long seed = 1; seed <= seeds; seed++) {
+            try (World world = new World(seed)) {
+                if (!world.has(className)) {
+                    continue;
+                }
+            }
             Result result = run(seed);
             if (result.failure != null) {
                 return result.headline();

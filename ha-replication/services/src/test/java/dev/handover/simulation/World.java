@@ -17,6 +17,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** One run: a cluster starts, has faults under load, and must then serve again. */
 final class World implements AutoCloseable {
@@ -45,6 +46,7 @@ final class World implements AutoCloseable {
     final List<Workload> workloads = new ArrayList<>();
     final SortedSet<GroupId> groups = new TreeSet<>();
 
+    private final Procedure procedure;
     private long mustServeFromNanos = Long.MAX_VALUE;
     private boolean quiet;
 
@@ -56,6 +58,20 @@ final class World implements AutoCloseable {
         simulator.busy(plan.busy());
         network = new SimulatedNetwork(simulator, plan.networkDelay());
         addSite("abcde".substring(0, 3 + plan.nodesWithoutVote()), 3);
+        for (int left = 1 + random.nextInt(3); left > 0; left--) {
+            Workload workload = Plan.pick(random, WORKLOADS).apply(this);
+            if (workloads.stream().noneMatch(workload.getClass()::isInstance)) {
+                workloads.add(workload);
+                groups.add(workload.group());
+            }
+        }
+        procedure = Procedures.draw(random);
+    }
+
+    /** Returns whether this world has the workload or procedure of this class. */
+    boolean has(String className) {
+        return Stream.concat(workloads.stream(), Stream.of(procedure))
+                .anyMatch(part -> part.getClass().getName().equals(className));
     }
 
     /** Adds a site with a machine for each letter, of which the first ones vote. */
@@ -69,14 +85,6 @@ final class World implements AutoCloseable {
 
     /** Runs the world, and fails with an {@link AssertionError} if a promise is broken. */
     void run() {
-        for (int left = 1 + random.nextInt(3); left > 0; left--) {
-            Workload workload = Plan.pick(random, WORKLOADS).apply(this);
-            if (workloads.stream().noneMatch(workload.getClass()::isInstance)) {
-                workloads.add(workload);
-                groups.add(workload.group());
-            }
-        }
-        Procedure procedure = Procedures.draw(random);
         note(plan + ", " + workloads.stream().map(World::nameOf).toList() + ", " + nameOf(procedure));
         procedure.prepare(this);
         simulator.world().timers().every(250, TimeUnit.MILLISECONDS, () -> running()

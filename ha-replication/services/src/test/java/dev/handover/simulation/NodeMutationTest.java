@@ -1,0 +1,111 @@
+package dev.handover.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The simulation of whole nodes finds fixes that are taken back. {@code -Dnodes.mutation=PREFIX} chooses some. */
+class NodeMutationTest {
+
+    private static final long SEEDS = Long.getLong("nodes.mutation.seeds", 1000);
+
+    private static List<NodeMutation> all() {
+        return Stream.of(SharedStateMutations.ALL).flatMap(List::stream).toList();
+    }
+
+    @Test
+    void shouldFitTheCode() throws IOException {
+        for (NodeMutation mutation : all()) {
+            assertThat(mutation.apply()).isNotEmpty();
+        }
+    }
+
+    @Test
+    @Tag("mutation")
+    @Timeout(3600)
+    void shouldFindEveryMutation(@TempDir Path directory) throws Exception {
+        Map<NodeMutation, Future<String>> hunts = new LinkedHashMap<>();
+        List<NodeMutation> survivors = new ArrayList<>();
+        ExecutorService workers = Executors.newFixedThreadPool(2);
+        try {
+            for (NodeMutation mutation : all()) {
+                if (mutation.name().startsWith(System.getProperty("nodes.mutation", ""))) {
+                    hunts.put(mutation, workers.submit(() -> hunt(mutation, directory.resolve(mutation.name()))));
+                }
+            }
+            for (Map.Entry<NodeMutation, Future<String>> hunt : hunts.entrySet()) {
+                String found = hunt.getValue().get();
+                System.out.printf("MUTATION %-28s %s%n", hunt.getKey(), found.isEmpty() ? "NOT FOUND" : found);
+                if (found.isEmpty()) {
+                    survivors.add(hunt.getKey());
+                }
+            }
+        } finally {
+            workers.shutdownNow();
+        }
+
+        assertThat(hunts).isNotEmpty();
+        assertThat(survivors).as("not found in %d seeds", SEEDS).isEmpty();
+    }
+
+    /** Returns the first failure of a seed that passes without the mutation; empty if there is none. */
+    private static String hunt(NodeMutation mutation, Path classes) throws Exception {
+        compile(mutation, Files.createDirectories(classes));
+        List<URL> urls = new ArrayList<>(List.of(classes.toUri().toURL()));
+        for (String element : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+            urls.add(Path.of(element).toUri().toURL());
+        }
+        String found;
+        // Everything is loaded again, because a world takes over the loggers.
+        try (URLClassLoader loader =
+                new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            found = (String) loader.loadClass(Runs.class.getName())
+                    .getMethod("firstFailure", long.class, String.class)
+                    .invoke(null, SEEDS, mutation.needs().getName());
+        }
+        if (!found.isEmpty()) {
+            long seed = Long.parseLong(found.substring("seed ".length(), found.indexOf(':')));
+            synchronized (Runs.class) {
+                assertThat(Runs.run(seed).failure())
+                        .as("seed %d without %s", seed, mutation)
+                        .isNull();
+            }
+        }
+        return found;
+    }
+
+    private static void compile(NodeMutation mutation, Path classes) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of("-d", classes.toString(), "-proc:none", "-encoding", "UTF-8"));
+        arguments.addAll(List.of("-cp", System.getProperty("java.class.path")));
+        for (Map.Entry<Path, String> source : mutation.apply().entrySet()) {
+            Path copy = classes.resolve(source.getKey().getFileName());
+            arguments.add(Files.writeString(copy, source.getValue()).toString());
+        }
+        ByteArrayOutputStream messages = new ByteArrayOutputStream();
+        int status =
+                ToolProvider.getSystemJavaCompiler().run(null, messages, messages, arguments.toArray(String[]::new));
+        assertThat(status)
+                .as("%s: %s", mutation, messages.toString(StandardCharsets.UTF_8))
+                .isZero();
+    }
+}

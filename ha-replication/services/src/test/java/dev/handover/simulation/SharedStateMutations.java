@@ -1,0 +1,56 @@
+package dev.handover.simulation;
+
+import java.util.List;
+
+/** Fixes of shared state that are taken back. */
+final class SharedStateMutations {
+
+    static final List<NodeMutation> ALL = List.of(
+            NodeMutation.of(
+                    "ttl-wall-clock",
+                    ExpiryWorkload.class,
+                    "SharedMachine",
+                    "return clock.read(wallMillis, nanos);",
+                    "return wallMillis;"),
+            NodeMutation.of(
+                    "expired-is-read",
+                    ExpiryWorkload.class,
+                    "Updates",
+                    "return lives ? entry : null;",
+                    "return entry;"),
+            NodeMutation.of("local-view-own-write", MapWorkload.class, "SharedMap", "calls.awaitOwnChanges();", ""),
+            NodeMutation.of(
+                    "listener-misses-repair",
+                    ListenerWorkload.class,
+                    "ChangeNotifier",
+                    "Entry before = good == null ? old : good.orElse(null);",
+                    "Entry before = old;"),
+            NodeMutation.of(
+                    "compute-without-end",
+                    MapWorkload.class,
+                    "Updates",
+                    "deadlineNanos = environment.nanoTime() + timeoutNanos;",
+                    "deadlineNanos = environment.nanoTime() + 1000 * timeoutNanos;"),
+            NodeMutation.of(
+                    "holder-waits-beyond-lease",
+                    LockWorkload.class,
+                    "LockManager",
+                    "long patienceNanos = Math.max(leaseNanos, CHECK_NANOS);",
+                    "long patienceNanos = Calls.UNLIMITED;"),
+            NodeMutation.of(
+                    "refusals-are-silence",
+                    LockWorkload.class,
+                    "SilenceDetector",
+                    "signs = new HashMap<>();",
+                    "signs = new HashMap<>() { @Override public void clear() {} };"),
+            NodeMutation.of(
+                    "strict-limit-cut-off", LimitWorkload.class, "LimitReporter", "&& group.isConfirmed(now)", ""),
+            NodeMutation.of(
+                    "limit-before-sync",
+                    LimitWorkload.class,
+                    "LimitBucket",
+                    "if (share.mode() == Mode.UNKNOWN || strict &&",
+                    "if (strict &&"));
+
+    private SharedStateMutations() {}
+}
