@@ -242,8 +242,7 @@ final class ConfigurationMistakes {
                     PropertyNames.NODE,
                     () -> host.isEmpty()
                             ? host
-                            : HandoverAutoConfiguration.transport(transport, host, 0)
-                                    .build());
+                            : NodeSettings.transport(transport, host, 0).build());
         }
         if (isOurs("handoverElection")) {
             HandoverProperties.Election election = properties.election();

@@ -133,7 +133,8 @@ public final class HandoverAutoConfiguration {
             throws IOException {
         String name = String.valueOf(properties.zookeeper().ssl().bundle());
         return new ZooKeeperBundle(
-                NamedBundle.of(ZooKeeperBundle.KEY, name, bundles.getIfAvailable()), Duration.ofHours(1));
+                NamedBundle.of(HandoverProperties.ZookeeperSsl.KEY, name, bundles.getIfAvailable()),
+                Duration.ofHours(1));
     }
 
     @Bean
@@ -170,7 +171,7 @@ public final class HandoverAutoConfiguration {
             HandoverProperties properties, EmbeddedSettings settings, ObjectProvider<SslBundles> bundles) {
         HandoverProperties.Transport transport = properties.transport();
         NettyTransport.Builder builder =
-                transport(transport, properties.address().host(), settings.transportPort());
+                NodeSettings.transport(transport, properties.address().host(), settings.transportPort());
         String bundle = properties.ssl().bundle();
         if (bundle == null) {
             return checked("handover.transport.host", builder::build);
@@ -378,20 +379,6 @@ public final class HandoverAutoConfiguration {
         return ofOther != null
                 ? ofOther.connectString()
                 : properties.zookeeper().requiredConnectString();
-    }
-
-    static NettyTransport.Builder transport(HandoverProperties.Transport settings, String host, int port) {
-        NettyTransport.Builder builder = NettyTransport.builder(host, port);
-        String advertisedHost = settings.advertisedHost();
-        Integer advertisedPort = settings.advertisedPort();
-        if (advertisedHost != null) {
-            builder.advertisedAddress(advertisedHost, advertisedPort == null ? 0 : advertisedPort);
-        }
-        PropertyMapper.get()
-                .from(settings::maxFrameSize)
-                .as(size -> Math.toIntExact(size.toBytes()))
-                .to(builder::maxFrameBytes);
-        return builder;
     }
 
     /** Calls a builder and reports a value that it rejects under the name of the property that set the value. */

@@ -504,7 +504,7 @@ record HandoverProperties(
         Zookeeper {
             if (embedded && ssl.bundle != null) {
                 throw new InvalidPropertyException(
-                        ZooKeeperBundle.KEY,
+                        ZookeeperSsl.KEY,
                         "is '" + ssl.bundle + "' beside handover.zookeeper.embedded=true",
                         "The embedded ZooKeeper is for development, has no TLS and listens on loopback: leave the"
                                 + " bundle out, or name servers in handover.zookeeper.connect-string.");
@@ -731,8 +731,10 @@ record HandoverProperties(
      *     secure port. By default no TLS, unless ZooKeeper's system properties switch it on.
      */
     record ZookeeperSsl(@Nullable String bundle) {
+        static final String KEY = "handover.zookeeper.ssl.bundle";
+
         ZookeeperSsl {
-            Ssl.notBlank(ZooKeeperBundle.KEY, bundle);
+            Ssl.notBlank(KEY, bundle);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.handover.spring;
 
 import dev.handover.coordination.MemberAttributes;
+import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.storage.StorageOptions;
 import java.util.Map;
@@ -10,6 +11,21 @@ import org.springframework.util.unit.DataSize;
 /** Passes the properties of a node to its builder. */
 final class NodeSettings {
     private NodeSettings() {}
+
+    /** Returns the builder of the node's transport, without TLS. */
+    static NettyTransport.Builder transport(HandoverProperties.Transport settings, String host, int port) {
+        NettyTransport.Builder builder = NettyTransport.builder(host, port);
+        String advertisedHost = settings.advertisedHost();
+        Integer advertisedPort = settings.advertisedPort();
+        if (advertisedHost != null) {
+            builder.advertisedAddress(advertisedHost, advertisedPort == null ? 0 : advertisedPort);
+        }
+        PropertyMapper.get()
+                .from(settings::maxFrameSize)
+                .as(size -> Math.toIntExact(size.toBytes()))
+                .to(builder::maxFrameBytes);
+        return builder;
+    }
 
     /** Sets everything except the name of the node, its directory and its connections. */
     static void apply(HandoverProperties properties, HaNode.Builder builder) {

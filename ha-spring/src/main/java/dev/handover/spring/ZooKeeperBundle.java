@@ -30,7 +30,7 @@ import org.springframework.util.FileSystemUtils;
  * deleted with the context.
  */
 final class ZooKeeperBundle implements AutoCloseable {
-    static final String KEY = "handover.zookeeper.ssl.bundle";
+    private static final String KEY = HandoverProperties.ZookeeperSsl.KEY;
 
     private static final Logger LOG = Loggers.of(ZooKeeperBundle.class);
 

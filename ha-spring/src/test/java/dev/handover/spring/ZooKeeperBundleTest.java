@@ -181,7 +181,7 @@ class ZooKeeperBundleTest {
     void shouldWriteAgainWhatWasSweptAway() throws Exception {
         DefaultSslBundleRegistry all = new DefaultSslBundleRegistry("zk", trusting("ca"));
         try (ZooKeeperBundle bundle =
-                new ZooKeeperBundle(NamedBundle.of(ZooKeeperBundle.KEY, "zk", all), Duration.ofMillis(20))) {
+                new ZooKeeperBundle(NamedBundle.of("handover.zookeeper.ssl.bundle", "zk", all), Duration.ofMillis(20))) {
             for (String name : List.of("trusted.p12", "keys.p12")) {
                 Path file = bundle.directory().resolve(name);
                 Files.deleteIfExists(file); // just now it may be being replaced
