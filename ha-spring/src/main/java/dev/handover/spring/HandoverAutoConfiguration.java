@@ -10,6 +10,31 @@ import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.transport.Transport;
+import dev.handover.spring.internal.connection.LiveVoters;
+import dev.handover.spring.internal.connection.LocalZooKeeper;
+import dev.handover.spring.internal.connection.NamedBundle;
+import dev.handover.spring.internal.connection.TransportTls;
+import dev.handover.spring.internal.connection.ZooKeeperBundle;
+import dev.handover.spring.internal.lifecycle.ArchiveRehearsal;
+import dev.handover.spring.internal.lifecycle.EmbeddedSettings;
+import dev.handover.spring.internal.lifecycle.GatedAvailability;
+import dev.handover.spring.internal.lifecycle.HandoverLifecycle;
+import dev.handover.spring.internal.lifecycle.ManagedLog;
+import dev.handover.spring.internal.lifecycle.NodeElections;
+import dev.handover.spring.internal.lifecycle.ReadinessGate;
+import dev.handover.spring.internal.lifecycle.ReplicatedLogRegistrar;
+import dev.handover.spring.internal.lifecycle.SharedGroup;
+import dev.handover.spring.internal.lifecycle.SiteLiveness;
+import dev.handover.spring.internal.observation.LogObservations;
+import dev.handover.spring.internal.properties.ArchiveBeans;
+import dev.handover.spring.internal.properties.ConditionalOnSetting;
+import dev.handover.spring.internal.properties.HandoverProperties;
+import dev.handover.spring.internal.properties.InvalidPropertyException;
+import dev.handover.spring.internal.properties.NodeSettings;
+import dev.handover.spring.internal.properties.PropertiesBeanName;
+import dev.handover.spring.internal.properties.PropertyNames;
+import dev.handover.spring.internal.properties.Spellings;
+import dev.handover.spring.internal.properties.VoterSetting;
 import io.micrometer.observation.ObservationRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,6 +67,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -83,6 +109,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 @ConditionalOnSetting(value = "handover.enabled", whenNotSet = true)
 @Conditional(HandoverAutoConfiguration.OnCoordination.class)
 @EnableConfigurationProperties(HandoverProperties.class)
+@Import(PropertiesBeanName.class)
 @RegisterReflection( // a placeholder in a group's name defers the bean's definition until the application starts
         classes = ManagedLog.class,
         memberCategories = {MemberCategory.INVOKE_DECLARED_CONSTRUCTORS, MemberCategory.INVOKE_DECLARED_METHODS})

@@ -2,6 +2,12 @@ package dev.handover.spring;
 
 import dev.handover.guard.GuardMetrics;
 import dev.handover.guard.GuardRegistry;
+import dev.handover.spring.internal.methods.AnnotationAdvice;
+import dev.handover.spring.internal.methods.GuardBeans;
+import dev.handover.spring.internal.methods.GuardedInterceptor;
+import dev.handover.spring.internal.properties.ConditionalOnSetting;
+import dev.handover.spring.internal.properties.GuardProperties;
+import dev.handover.spring.internal.properties.Spellings;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.RuntimeHints;

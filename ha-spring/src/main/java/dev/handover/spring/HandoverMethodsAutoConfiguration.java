@@ -1,5 +1,14 @@
 package dev.handover.spring;
 
+import dev.handover.spring.internal.methods.AnnotationAdvice;
+import dev.handover.spring.internal.methods.FencedInterceptor;
+import dev.handover.spring.internal.methods.LeaderOnlyInterceptor;
+import dev.handover.spring.internal.methods.LeaderOnlyMeters;
+import dev.handover.spring.internal.methods.LeadershipSources;
+import dev.handover.spring.internal.methods.MethodProtectionInitializer;
+import dev.handover.spring.internal.methods.UnprotectedMethods;
+import dev.handover.spring.internal.properties.PropertiesCheck;
+import dev.handover.spring.internal.scheduling.LeaderOnlyScheduling;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;

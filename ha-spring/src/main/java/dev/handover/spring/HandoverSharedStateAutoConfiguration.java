@@ -2,6 +2,16 @@ package dev.handover.spring;
 
 import dev.handover.replication.HaNode;
 import dev.handover.shared.SharedState;
+import dev.handover.spring.internal.lifecycle.LazySharedStateUsers;
+import dev.handover.spring.internal.lifecycle.NodeElections;
+import dev.handover.spring.internal.lifecycle.ReplicatedLogRegistrar;
+import dev.handover.spring.internal.lifecycle.SharedGroup;
+import dev.handover.spring.internal.lifecycle.TemporarySharedState;
+import dev.handover.spring.internal.lifecycle.TestContextMark;
+import dev.handover.spring.internal.observation.LogObservations;
+import dev.handover.spring.internal.properties.ConditionalOnSetting;
+import dev.handover.spring.internal.properties.HandoverProperties;
+import dev.handover.spring.internal.properties.InvalidPropertyException;
 import java.io.IOException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

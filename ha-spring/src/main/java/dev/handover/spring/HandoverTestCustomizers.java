@@ -2,6 +2,8 @@ package dev.handover.spring;
 
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.replication.transport.Transport;
+import dev.handover.spring.internal.lifecycle.SharedGroup;
+import dev.handover.spring.internal.properties.VoterSetting;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

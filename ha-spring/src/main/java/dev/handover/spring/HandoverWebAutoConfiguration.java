@@ -1,5 +1,8 @@
 package dev.handover.spring;
 
+import dev.handover.spring.internal.properties.ConditionalOnSetting;
+import dev.handover.spring.internal.web.MvcProblems;
+import dev.handover.spring.internal.web.WebFluxProblems;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;

@@ -6,6 +6,8 @@ import dev.handover.election.LeaderElection;
 import dev.handover.leadership.Leadership;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupStatus;
+import dev.handover.spring.internal.lifecycle.HandoverLifecycle;
+import dev.handover.spring.internal.lifecycle.ManagedLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

@@ -15,6 +15,8 @@ import dev.handover.ops.OpsModel;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.transport.Transport;
+import dev.handover.spring.internal.actuator.GroupsHealth;
+import dev.handover.spring.internal.actuator.HandoverEndpoint;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import dev.handover.takeover.partition.Partitions;
 import io.micrometer.core.instrument.MeterRegistry;

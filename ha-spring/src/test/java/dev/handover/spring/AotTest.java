@@ -13,6 +13,8 @@ import dev.handover.replication.StateMachine;
 import dev.handover.replication.transport.Transport;
 import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
+import dev.handover.spring.internal.properties.GuardProperties;
+import dev.handover.spring.internal.properties.HandoverProperties;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.time.Duration;
@@ -34,7 +36,10 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.aot.ApplicationContextAotGenerator;
 import org.springframework.javapoet.ClassName;
 
-/** What ahead-of-time processing makes of an application with all of the starter; {@code spring-orders} runs with the result of its own. */
+/**
+ * What ahead-of-time processing makes of an application with all of the starter; {@code spring-orders} runs with the
+ * result of its own.
+ */
 @Timeout(60)
 class AotTest {
     private static final InMemoryGeneratedFiles FILES = new InMemoryGeneratedFiles();

@@ -17,6 +17,7 @@ import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.leadership.Leadership;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.spring.internal.lifecycle.ArchiveRehearsal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

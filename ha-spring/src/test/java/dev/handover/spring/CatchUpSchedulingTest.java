@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.leadership.Leadership;
+import dev.handover.spring.internal.scheduling.LeaderOnlyScheduling;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

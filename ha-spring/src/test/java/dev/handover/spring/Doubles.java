@@ -9,7 +9,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
 /** What an application may bring itself, here in memory. */
-final class Doubles {
+public final class Doubles {
     private Doubles() {}
 
     @Configuration(proxyBeanMethods = false)
@@ -22,7 +22,7 @@ final class Doubles {
 
     @Configuration(proxyBeanMethods = false)
     @Import(OwnMemory.class)
-    static class OwnStore {
+    public static class OwnStore {
         @Bean
         ConfigurationStore ownStore(InMemoryConfigurationStore memory) {
             return memory.connect();

@@ -18,6 +18,7 @@ import dev.handover.replication.HaNode;
 import dev.handover.replication.InMemoryConfigurationStore;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.transport.Transport;
+import dev.handover.spring.internal.properties.HandoverProperties;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -50,6 +51,15 @@ class HandoverAutoConfigurationTest {
                 "handover.data-directory=" + directory,
                 "handover.transport.host=127.0.0.1",
                 "handover.transport.port=0");
+    }
+
+    @Test
+    void shouldNameNoBeanAfterAnInternalPackage() {
+        complete().run(context -> {
+            assertThat(context.getBeanNamesForType(HandoverProperties.class))
+                    .containsExactly("handover-dev.handover.spring.HandoverProperties");
+            assertThat(context.getBeanDefinitionNames()).noneMatch(name -> name.contains("handover.spring.internal"));
+        });
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Tier;
 import dev.handover.shared.SharedState;
+import dev.handover.spring.internal.lifecycle.LazySharedStateUsers;
 import jakarta.annotation.Resource;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;

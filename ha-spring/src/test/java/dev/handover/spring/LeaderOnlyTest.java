@@ -13,6 +13,8 @@ import dev.handover.fencing.InMemoryFence;
 import dev.handover.fencing.JdbcFence;
 import dev.handover.leadership.Leadership;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.spring.internal.methods.LeaderOnlyMeters;
+import dev.handover.spring.internal.methods.UnprotectedMethodException;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;

@@ -9,6 +9,7 @@ import dev.handover.fencing.FencingGuard;
 import dev.handover.fencing.InMemoryFence;
 import dev.handover.guard.Guard;
 import dev.handover.leadership.Leadership;
+import dev.handover.spring.internal.methods.UnprotectedMethodException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -24,7 +24,7 @@ import org.springframework.security.web.SecurityFilterChain;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** {@link MvcProblems} in an application whose error page, like everything else, needs a login. */
+/** {@code MvcProblems} in an application whose error page, like everything else, needs a login. */
 @Tag(Tier.SYSTEM)
 class MvcProblemsTest extends ProblemContract {
     MvcProblemsTest() {

@@ -13,6 +13,8 @@ import dev.handover.harness.Child;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.admin.VoterClient;
+import dev.handover.spring.internal.methods.RunSchedule;
+import dev.handover.spring.internal.scheduling.RunRecord;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,7 +32,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** The billing job of docs/spring.md, as it stands there, in two processes, of which the first is killed in the middle. */
+/**
+ * The billing job of docs/spring.md, as it stands there, in two processes, of which the first is killed in the middle.
+ */
 @Timeout(300)
 public class NightlyJobPageIT {
     private static final int CUSTOMERS = 10;

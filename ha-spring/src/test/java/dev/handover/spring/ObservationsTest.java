@@ -15,6 +15,8 @@ import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.Session;
 import dev.handover.replication.TransferResult;
+import dev.handover.spring.internal.observation.CommandEnvelope;
+import dev.handover.spring.internal.observation.ObservedStateMachine;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import dev.handover.takeover.bluegreen.SwitchPlan;
 import io.micrometer.common.KeyValue;

@@ -9,6 +9,8 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.replication.InMemoryConfigurationStore;
+import dev.handover.spring.internal.scheduling.LeaderOnlyScheduling;
+import dev.handover.spring.internal.scheduling.RunRecord;
 import io.micrometer.observation.tck.TestObservationRegistry;
 import java.time.Clock;
 import java.time.Instant;

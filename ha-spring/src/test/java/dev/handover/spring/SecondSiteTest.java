@@ -17,6 +17,7 @@ import dev.handover.replication.HaNode;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.admin.AdminClient;
 import dev.handover.replication.protocol.Message.AdminVerb;
+import dev.handover.spring.internal.actuator.GroupsHealth;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -17,6 +17,7 @@ import dev.handover.replication.ReplicatedLog;
 import dev.handover.shared.SharedState;
 import dev.handover.spring.OutboxBeanTest.InConstructor;
 import dev.handover.spring.OutboxBeanTest.Mailer;
+import dev.handover.spring.internal.lifecycle.ArchiveRehearsal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,6 +3,8 @@ package dev.handover.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.ProjectFiles;
+import dev.handover.spring.internal.methods.LeaderOnlyMeters;
+import dev.handover.spring.internal.properties.HandoverProperties;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

@@ -10,6 +10,7 @@ import dev.handover.election.LeaderElection;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.transport.Transport;
+import dev.handover.spring.internal.properties.InvalidPropertyException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -38,7 +39,10 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 
-/** {@code handover.ssl.bundle}: nodes speak TLS with what an SSL bundle of Spring Boot says. The certificates in {@code src/test/resources/tls} are valid until 2126. */
+/**
+ * {@code handover.ssl.bundle}: nodes speak TLS with what an SSL bundle of Spring Boot says. The certificates in {@code
+ * src/test/resources/tls} are valid until 2126.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 class SslBundleTest {
     private static final String BUNDLE = "spring.ssl.bundle.pem.nodes.";

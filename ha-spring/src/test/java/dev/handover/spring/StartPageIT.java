@@ -9,6 +9,7 @@ import dev.handover.FreePort;
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.spring.internal.lifecycle.TestContextMark;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.net.URL;

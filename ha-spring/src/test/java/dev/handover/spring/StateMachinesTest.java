@@ -20,7 +20,7 @@ import org.springframework.context.annotation.Configuration;
 
 /** Beans of type {@link StateMachine} get their logs. */
 @Timeout(60)
-class StateMachinesTest {
+public class StateMachinesTest {
     @TempDir
     Path directory;
 
@@ -127,7 +127,7 @@ class StateMachinesTest {
     }
 
     @HandoverGroup("orders")
-    static class OrderBook extends Words {}
+    public static class OrderBook extends Words {}
 
     record Users(ReplicatedLog byGroup, ReplicatedLog byQualifier) {}
 

@@ -8,15 +8,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /** A leadership that a test gives and takes. */
-final class Throne implements LeadershipSource {
+public final class Throne implements LeadershipSource {
     private final List<Consumer<? super Leadership>> listeners = new CopyOnWriteArrayList<>();
     private volatile Leadership now = new Leadership.Following("other", 1);
 
-    void give(long epoch) {
+    public void give(long epoch) {
         tell(new Leadership.Leading(epoch, () -> now.equals(new Leadership.Leading(epoch, () -> true))));
     }
 
-    void take() {
+    public void take() {
         tell(new Leadership.Following("other", 99));
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.FencedException;
 import dev.handover.fencing.JdbcFence;
+import dev.handover.spring.internal.methods.TransactionalFence;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.util.UUID;

@@ -22,7 +22,7 @@ import org.springframework.security.core.userdetails.User;
 import org.springframework.security.web.server.SecurityWebFilterChain;
 import reactor.core.publisher.Mono;
 
-/** {@link WebFluxProblems} behind Spring Security. */
+/** {@code WebFluxProblems} behind Spring Security. */
 @Tag(Tier.SYSTEM)
 class WebFluxProblemsTest extends ProblemContract {
     WebFluxProblemsTest() {

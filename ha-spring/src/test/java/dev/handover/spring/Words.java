@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Remembers all words, and answers with them. */
-class Words implements StateMachine {
+public class Words implements StateMachine {
     private final List<String> words = new ArrayList<>();
 
     @Override

@@ -6,6 +6,8 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.replication.InMemoryConfigurationStore;
+import dev.handover.spring.internal.lifecycle.ManagedLog;
+import dev.handover.spring.internal.testing.CuttableStore;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;

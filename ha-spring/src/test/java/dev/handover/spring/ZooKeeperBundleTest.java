@@ -12,6 +12,9 @@ import dev.handover.harness.Child;
 import dev.handover.harness.Program;
 import dev.handover.leadership.Leadership;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.spring.internal.connection.NamedBundle;
+import dev.handover.spring.internal.connection.ZooKeeperBundle;
+import dev.handover.spring.internal.properties.InvalidPropertyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -180,8 +183,8 @@ class ZooKeeperBundleTest {
     @Test
     void shouldWriteAgainWhatWasSweptAway() throws Exception {
         DefaultSslBundleRegistry all = new DefaultSslBundleRegistry("zk", trusting("ca"));
-        try (ZooKeeperBundle bundle =
-                new ZooKeeperBundle(NamedBundle.of("handover.zookeeper.ssl.bundle", "zk", all), Duration.ofMillis(20))) {
+        try (ZooKeeperBundle bundle = new ZooKeeperBundle(
+                NamedBundle.of("handover.zookeeper.ssl.bundle", "zk", all), Duration.ofMillis(20))) {
             for (String name : List.of("trusted.p12", "keys.p12")) {
                 Path file = bundle.directory().resolve(name);
                 Files.deleteIfExists(file); // just now it may be being replaced

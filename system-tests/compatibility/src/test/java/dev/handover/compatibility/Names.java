@@ -60,7 +60,10 @@ final class Names {
     /** Spring Boot's properties. Those of guards, which have names, are not in the metadata. */
     static SortedSet<String> properties(Path jar) throws IOException, ClassNotFoundException {
         SortedSet<String> names = new TreeSet<>();
-        addSettings("handover.guards.NAME", Class.forName("dev.handover.spring.GuardProperties"), names);
+        addSettings(
+                "handover.guards.NAME",
+                Class.forName("dev.handover.spring.internal.properties.GuardProperties"),
+                names);
         try (JarFile file = new JarFile(jar.toFile());
                 InputStream in = file.getInputStream(file.getEntry(METADATA))) {
             Matcher property = PROPERTY.matcher(new String(in.readAllBytes(), StandardCharsets.UTF_8));

@@ -1,0 +1,132 @@
+package dev.handover.spring.internal.actuator;
+
+import dev.handover.HandoverException;
+import dev.handover.ops.OpsModel;
+import dev.handover.ops.OpsPage;
+import dev.handover.ops.OpsSnapshot;
+import dev.handover.spring.internal.methods.Futures;
+import dev.handover.timing.Timers;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.SecurityContext;
+import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+import org.springframework.boot.actuate.endpoint.annotation.Selector;
+import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
+import org.springframework.util.MimeType;
+
+/**
+ * The actuator endpoint {@code handover}, which returns the data of the operations page as JSON, and the page itself at
+ * {@code handover/page}. With {@code management.endpoint.handover.access=unrestricted}, it also carries out the actions
+ * that the data offers. The security configuration of the application's actuator decides who may call it. The page has
+ * buttons only for authenticated users.
+ */
+@WebEndpoint(id = "handover", defaultAccess = Access.READ_ONLY)
+public final class HandoverEndpoint {
+    private static final long ACTION_SECONDS = 30;
+    private static final MimeType HTML = MimeType.valueOf("text/html;charset=utf-8");
+    private static final WebEndpointResponse<String> NOT_FOUND =
+            new WebEndpointResponse<>(WebEndpointResponse.STATUS_NOT_FOUND);
+    private static final int CONFLICT = 409;
+    private static final int GATEWAY_TIMEOUT = 504;
+    private static final MimeType TEXT = MimeType.valueOf("text/plain;charset=utf-8");
+    private static final MimeType JSON = MimeType.valueOf("application/json");
+
+    private final OpsModel model;
+    private final boolean acts;
+    private final ObjectProvider<PageEvents> events;
+
+    /**
+     * @param acts whether actions are allowed
+     */
+    public HandoverEndpoint(OpsModel model, boolean acts, ObjectProvider<PageEvents> events) {
+        this.model = model;
+        this.acts = acts;
+        this.events = events;
+    }
+
+    @ReadOperation(produces = "application/json")
+    String status() {
+        return model.snapshot().toJson();
+    }
+
+    /** Returns the page, or a part that the page requests relative to its own address. */
+    @ReadOperation(produces = {"text/html", "application/json", "text/event-stream", "text/plain"})
+    Object part(@Selector String name, SecurityContext security) {
+        boolean known = security.getPrincipal() != null;
+        return switch (name) {
+            case "page" -> new WebEndpointResponse<>(page(), WebEndpointResponse.STATUS_OK, HTML);
+            case "status.json" ->
+                new WebEndpointResponse<>(
+                        offered(known, model.snapshot()).toJson(), WebEndpointResponse.STATUS_OK, JSON);
+            case "dependencies.json" ->
+                new WebEndpointResponse<>(model.dependencies().toJson(), WebEndpointResponse.STATUS_OK, JSON);
+            case "dependencies.mmd" ->
+                new WebEndpointResponse<>(model.dependencies().toMermaid(), WebEndpointResponse.STATUS_OK, TEXT);
+            case "events" -> {
+                PageEvents open = events.getIfAvailable();
+                Object stream = open == null ? null : open.open(snapshot -> offered(known, snapshot));
+                yield stream == null ? NOT_FOUND : stream; // without events, the page polls every two seconds
+            }
+            default -> NOT_FOUND;
+        };
+    }
+
+    @WriteOperation
+    WebEndpointResponse<Map<String, String>> perform(
+            @Selector String action, String subject, @Nullable String target, @Nullable String confirm) {
+        try {
+            CompletableFuture<String> done = model.perform(action, subject, target, confirm == null ? "" : confirm);
+            return new WebEndpointResponse<>(Map.of(
+                    "done",
+                    Timers.SHARED
+                            .orTimeout(done, ACTION_SECONDS, TimeUnit.SECONDS)
+                            .join()));
+        } catch (IllegalArgumentException e) {
+            return new WebEndpointResponse<>(
+                    Map.of("refused", String.valueOf(e.getMessage())), WebEndpointResponse.STATUS_BAD_REQUEST);
+        } catch (CompletionException e) {
+            return failed(Futures.unwrapped(e));
+        }
+    }
+
+    private static WebEndpointResponse<Map<String, String>> failed(Throwable failure) {
+        if (failure instanceof TimeoutException) {
+            return new WebEndpointResponse<>(
+                    Map.of("unknown", "unknown after " + ACTION_SECONDS + " s; the timeline shows whether it was done"),
+                    GATEWAY_TIMEOUT);
+        }
+        String reason = failure.getMessage() == null ? failure.toString() : failure.getMessage();
+        HandoverException.Retry retry = failure instanceof HandoverException known ? known.retry() : null;
+        if (retry == HandoverException.Retry.MAY_APPLY_TWICE) {
+            return new WebEndpointResponse<>(Map.of("unknown", reason), GATEWAY_TIMEOUT);
+        }
+        return retry == null
+                ? new WebEndpointResponse<>(Map.of("failed", reason), WebEndpointResponse.STATUS_INTERNAL_SERVER_ERROR)
+                : new WebEndpointResponse<>(Map.of("refused", reason), CONFLICT);
+    }
+
+    /**
+     * Returns the page with two additions in its head. The security policy is there because an endpoint cannot set
+     * headers. The second one tells the page that actions accept JSON.
+     */
+    private static String page() {
+        String policy = OpsPage.CONTENT_SECURITY_POLICY.replace("; frame-ancestors 'none'", "");
+        return OpsPage.html()
+                .replaceFirst(
+                        "<head>",
+                        "<head><meta http-equiv=\"Content-Security-Policy\" content=\"" + policy.replace("$", "\\$")
+                                + "\"><meta name=\"handover-actions\" content=\"json\">");
+    }
+
+    private OpsSnapshot offered(boolean known, OpsSnapshot all) {
+        return acts && known ? all : all.withoutActions();
+    }
+}

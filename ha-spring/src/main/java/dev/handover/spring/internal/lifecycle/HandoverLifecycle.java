@@ -1,0 +1,232 @@
+package dev.handover.spring.internal.lifecycle;
+
+import dev.handover.Configuration;
+import dev.handover.election.LeaderElection;
+import dev.handover.leadership.Leadership;
+import dev.handover.logging.Loggers;
+import dev.handover.spring.internal.properties.HandoverProperties;
+import dev.handover.timing.Timers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.ApplicationArguments;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.support.AbstractApplicationContext;
+import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.core.Ordered;
+
+/**
+ * Joins groups and elections after everything else has started, when the application is ready. When the application
+ * stops, it transfers the leadership first, while the web server still serves. The replicas run until their beans are
+ * destroyed, so that requests in progress are answered through the new leader. {@code start} may follow {@code stop},
+ * because Spring's tests pause contexts.
+ */
+public final class HandoverLifecycle implements SmartLifecycle, ApplicationListener<ApplicationReadyEvent>, Ordered {
+    private static final Logger LOG = Loggers.of(HandoverLifecycle.class);
+
+    private static final String PHASE_TIMEOUT = "spring.lifecycle.timeout-per-shutdown-phase";
+    private static final Duration DEFAULT_PHASE_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration MARGIN = Duration.ofSeconds(1);
+
+    private final ApplicationContext context;
+    private final Supplier<List<ManagedLog>> logs;
+    private final ObjectProvider<LeaderElection> elections;
+    private final ObjectProvider<ArchiveRehearsal> rehearsal;
+    private final boolean rehearses;
+    private final Duration handOverTimeout;
+    private final Duration stopDelay;
+    private volatile boolean ready;
+    private volatile boolean running;
+
+    public HandoverLifecycle(
+            ApplicationContext context,
+            HandoverProperties properties,
+            Supplier<List<ManagedLog>> logs,
+            ObjectProvider<LeaderElection> elections,
+            ObjectProvider<ArchiveRehearsal> rehearsal) {
+        this.context = context;
+        this.rehearsal = rehearsal;
+        rehearses = properties.archive().rehearse();
+        this.logs = logs;
+        this.elections = elections;
+        handOverTimeout = properties.handOverTimeout();
+        stopDelay = properties.stopDelay();
+        boolean readyIsTold =
+                context.getBeanProvider(ApplicationArguments.class).getIfAvailable() != null;
+        ready = properties.join() == HandoverProperties.Join.START
+                || !readyIsTold; // a context without SpringApplication, which publishes no ApplicationReadyEvent
+    }
+
+    /** Returns the highest phase, which starts last and stops first. */
+    @Override
+    public int getPhase() {
+        return Integer.MAX_VALUE;
+    }
+
+    /** Returns the order among the listeners for {@link ApplicationReadyEvent}. */
+    @Override
+    public int getOrder() {
+        return LOWEST_PRECEDENCE - 100;
+    }
+
+    @Override
+    public void start() {
+        running = true;
+        allowTimeToStop();
+        if (ready) {
+            join();
+        }
+    }
+
+    /**
+     * Extends the timeout of this phase if necessary. After the timeout, Spring stops the next phase, which contains
+     * the web server.
+     */
+    private void allowTimeToStop() {
+        Duration needed = handOverTimeout.plus(stopDelay).plus(MARGIN);
+        Duration usual = Binder.get(context.getEnvironment())
+                .bind(PHASE_TIMEOUT, Duration.class)
+                .orElse(DEFAULT_PHASE_TIMEOUT);
+        if (context.containsBean(AbstractApplicationContext.LIFECYCLE_PROCESSOR_BEAN_NAME)
+                && context.getBean(AbstractApplicationContext.LIFECYCLE_PROCESSOR_BEAN_NAME)
+                        instanceof DefaultLifecycleProcessor processor) {
+            Duration longer = needed.compareTo(usual) > 0 ? needed : usual;
+            processor.setTimeoutForShutdownPhase(getPhase(), longer.toMillis());
+        }
+    }
+
+    @Override
+    public void onApplicationEvent(ApplicationReadyEvent event) {
+        if (event.getApplicationContext() == context) { // ignores the events of child contexts
+            ready = true;
+            if (running) {
+                join();
+            }
+        }
+    }
+
+    /** Published when groups and elections have been joined. It may be published again after a stop. */
+    public static final class Joined extends ApplicationEvent {
+        private static final long serialVersionUID = 1L;
+
+        Joined(HandoverLifecycle source) {
+            super(source);
+        }
+    }
+
+    private void join() {
+        if (rehearses) {
+            rehearsal.getObject().run();
+            return;
+        }
+        logs.get().forEach(ManagedLog::join);
+        elections.stream().forEach(election -> LOG.debug("{}", election)); // creates our lazy election bean
+        context.publishEvent(new Joined(this));
+    }
+
+    @Override
+    public void stop(Runnable callback) {
+        running = false;
+        List<CompletableFuture<?>> handOvers = new ArrayList<>();
+        List<ManagedLog> all = logs.get();
+        if (ready) {
+            all.stream().filter(HandoverLifecycle::leads).forEach(log -> {
+                if (isAlone(log)) { // a transfer would be refused and logged as a problem, which this is not
+                    LOG.info(
+                            "{} is not handed over before the stop: this instance is the only one in sync",
+                            log.group());
+                } else {
+                    handOvers.add(handOver(log));
+                }
+            });
+            elections.stream()
+                    .filter(election -> election.current() instanceof Leadership.Leading)
+                    .forEach(election -> handOvers.add(giveUp(election)));
+        }
+        if (ready && context instanceof ConfigurableApplicationContext closing && closing.isClosed()) {
+            // only when the context closes: after a mere stop, it may start again
+            all.stream()
+                    .filter(log -> log.joined() != null)
+                    .findFirst()
+                    .ifPresent(log -> handOvers.add(log.prepareClose(handOverTimeout)));
+        }
+        Timers.SHARED
+                .orTimeout(
+                        CompletableFuture.allOf(handOvers.toArray(CompletableFuture[]::new)),
+                        handOverTimeout.toNanos(),
+                        TimeUnit.NANOSECONDS)
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        LOG.warn(
+                                "Not everything was handed over within {} (handover.hand-over-timeout); the stop goes on",
+                                handOverTimeout);
+                    }
+                    afterDelay(callback);
+                });
+    }
+
+    private void afterDelay(Runnable callback) {
+        if (stopDelay.isZero() || !ready) {
+            callback.run();
+        } else {
+            Timers.SHARED.after(stopDelay.toNanos(), TimeUnit.NANOSECONDS, callback);
+        }
+    }
+
+    @Override
+    public void stop() {
+        CompletableFuture<Void> stopped = new CompletableFuture<>();
+        stop(() -> stopped.complete(null));
+        stopped.join();
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+
+    private static boolean leads(ManagedLog log) {
+        return log.joined() != null && log.status().role().leads();
+    }
+
+    private static boolean isAlone(ManagedLog log) {
+        Configuration configuration = log.status().configuration();
+        return configuration != null && configuration.inSync().size() == 1;
+    }
+
+    private static CompletableFuture<?> handOver(ManagedLog log) {
+        return log.handOver().handle((result, failure) -> {
+            if (failure != null) {
+                LOG.info("{} is not handed over before the stop: {}", log.group(), failure.getMessage());
+            } else {
+                LOG.info(
+                        "{} was handed over before the stop, with a pause of {} ms: {}",
+                        log.group(),
+                        result.pause().toMillis(),
+                        result.detail());
+            }
+            return result;
+        });
+    }
+
+    private static CompletableFuture<?> giveUp(LeaderElection election) {
+        return election.yield().handle((done, failure) -> {
+            LOG.info(
+                    "{} before the stop: {}",
+                    election,
+                    failure == null ? "another candidate leads" : failure.getMessage());
+            return done;
+        });
+    }
+}

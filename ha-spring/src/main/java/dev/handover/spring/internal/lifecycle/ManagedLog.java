@@ -1,0 +1,352 @@
+package dev.handover.spring.internal.lifecycle;
+
+import dev.handover.GroupId;
+import dev.handover.NodeId;
+import dev.handover.NotLeaderException;
+import dev.handover.Registration;
+import dev.handover.ReplicaClosedException;
+import dev.handover.ReplicaId;
+import dev.handover.Role;
+import dev.handover.replication.CommandCallback;
+import dev.handover.replication.Consistency;
+import dev.handover.replication.EventLoopLog;
+import dev.handover.replication.GroupLeadership;
+import dev.handover.replication.GroupStatus;
+import dev.handover.replication.HaNode;
+import dev.handover.replication.LogPosition;
+import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.Session;
+import dev.handover.replication.SnapshotStatus;
+import dev.handover.replication.StateMachine;
+import dev.handover.replication.TransferResult;
+import dev.handover.spring.internal.observation.LogObservations;
+import dev.handover.spring.internal.properties.HandoverProperties;
+import dev.handover.spring.internal.properties.InvalidPropertyException;
+import dev.handover.timing.Timers;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The log of a group that is joined after the bean has been created, when the application is ready (see
+ * {@link HandoverLifecycle}). Earlier calls wait until the group is joined, for the command timeout at most. A command
+ * that times out in this way was certainly not applied.
+ */
+public final class ManagedLog implements ReplicatedLog {
+    /** Remedy if the data directory cannot be used. */
+    public static final String OWN_DIRECTORY =
+            "If that does not say what to do: give each process a directory of its own, on a disk that it can write"
+                    + " to.";
+
+    private static final UUID NO_LOG = new UUID(0, 0);
+    private static final StateMachine NONE = command -> new byte[0];
+
+    private final GroupId group;
+    private final StateMachine stateMachine;
+    private final HaNode node;
+    private final Duration commandTimeout;
+    private final LogObservations observations;
+    private final CompletableFuture<ReplicatedLog> joined = new CompletableFuture<>();
+    private final AtomicBoolean joining = new AtomicBoolean();
+
+    ManagedLog(
+            String group,
+            StateMachine stateMachine,
+            HaNode node,
+            HandoverProperties properties,
+            LogObservations observations) {
+        this.group = GroupId.of(group);
+        this.stateMachine = stateMachine;
+        this.node = node;
+        this.commandTimeout = properties.commandTimeoutOrDefault();
+        this.observations = observations;
+    }
+
+    /** Returns the log of an election, which has no state machine. */
+    static ManagedLog ofElection(
+            String name, HaNode node, HandoverProperties properties, LogObservations observations) {
+        return new ManagedLog(name, NONE, node, properties, observations);
+    }
+
+    /** Joins the group, unless that has been done. Opens and verifies the log on the disk before it returns. */
+    void join() {
+        join(() -> joinOn(node, stateMachine));
+    }
+
+    /** Joins the group with the state machine as it is, and returns the node's own log. */
+    ReplicatedLog joinUnobserved() {
+        join(() -> node.join(group, stateMachine));
+        return joined.join();
+    }
+
+    private void join(Supplier<ReplicatedLog> how) {
+        if (joining.compareAndSet(false, true)) {
+            try {
+                joined.complete(how.get());
+            } catch (UncheckedIOException e) {
+                throw new InvalidPropertyException("handover.data-directory", e, OWN_DIRECTORY);
+            }
+        }
+    }
+
+    /** Lets all calls fail with this reason, unless the group has been joined. */
+    void refuse(String reason) {
+        if (joining.compareAndSet(false, true)) {
+            joined.completeExceptionally(new ReplicaClosedException(reason));
+        }
+    }
+
+    /** Joins the group on a node, which may be another one of the test's cluster. */
+    public ReplicatedLog joinOn(HaNode member, StateMachine machine) {
+        if (isElection()) {
+            member.leadership(group.value());
+            return member.log(group).orElseThrow();
+        }
+        return member.join(group, observations.stateMachine(group, machine));
+    }
+
+    /** Returns whether the group exists only for its leadership. */
+    boolean isElection() {
+        return stateMachine == NONE;
+    }
+
+    /**
+     * Gives up the leadership of all groups of the node, so that it leads none while the rest of the application ends.
+     */
+    CompletableFuture<Void> prepareClose(Duration timeout) {
+        return node.prepareClose(timeout);
+    }
+
+    /** Returns the node's log; null before the group has been joined. */
+    @Nullable
+    ReplicatedLog joined() {
+        return joined.isDone() && !joined.isCompletedExceptionally() ? joined.join() : null;
+    }
+
+    public StateMachine stateMachine() {
+        return stateMachine;
+    }
+
+    private <T> CompletableFuture<T> with(Function<ReplicatedLog, CompletableFuture<T>> call) {
+        ReplicatedLog log = joined();
+        return log != null ? call.apply(log) : later(commandTimeout, call);
+    }
+
+    private <T> CompletableFuture<T> later(Duration timeout, Function<ReplicatedLog, CompletableFuture<T>> call) {
+        CompletableFuture<ReplicatedLog> waiting = joined.copy();
+        Timers.SHARED.after(
+                TimeUnit.NANOSECONDS.convert(timeout),
+                TimeUnit.NANOSECONDS,
+                () -> waiting.completeExceptionally(new NotLeaderException("group " + group
+                        + " was not joined within "
+                        + timeout + ": it is when the application is ready (handover.join). Who needs it earlier, in an"
+                        + " ApplicationRunner say, sets handover.join=start")));
+        return waiting.thenCompose(call);
+    }
+
+    @Override
+    public GroupId group() {
+        return group;
+    }
+
+    @Override
+    public CompletableFuture<byte[]> submit(byte[] command) {
+        return observations.submit(this, command, wrapped -> with(log -> log.submit(wrapped)));
+    }
+
+    /** Uses the default, which goes through the observed variant with an array and a future. */
+    @Override
+    public void submit(ByteBuffer command, CommandCallback callback) {
+        ReplicatedLog.super.submit(command, callback);
+    }
+
+    /**
+     * Uses the default, which observes each command with its own future. Answers are therefore delivered one by one.
+     */
+    @Override
+    public EventLoopLog onEventLoop(Executor eventLoop) {
+        return ReplicatedLog.super.onEventLoop(eventLoop);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> query(byte[] query) {
+        return query(query, Consistency.LINEARIZABLE);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> query(byte[] query, Consistency consistency) {
+        return observations.read(this, () -> with(log -> log.query(query, consistency)));
+    }
+
+    @Override
+    public <T> CompletableFuture<T> read(Consistency consistency, Supplier<T> reader) {
+        return observations.read(this, () -> with(log -> log.read(consistency, reader)));
+    }
+
+    @Override
+    public CompletableFuture<byte[]> query(byte[] query, Duration maxStaleness) {
+        return observations.read(this, () -> with(log -> log.query(query, maxStaleness)));
+    }
+
+    @Override
+    public <T> CompletableFuture<T> read(Duration maxStaleness, Supplier<T> reader) {
+        return observations.read(this, () -> with(log -> log.read(maxStaleness, reader)));
+    }
+
+    @Override
+    public CompletableFuture<byte[]> query(byte[] query, LogPosition after) {
+        return observations.read(this, () -> with(log -> log.query(query, after)));
+    }
+
+    @Override
+    public <T> CompletableFuture<T> read(LogPosition after, Supplier<T> reader) {
+        return observations.read(this, () -> with(log -> log.read(after, reader)));
+    }
+
+    @Override
+    public CompletableFuture<Session> openSession() {
+        return with(ReplicatedLog::openSession).thenApply(session -> observations.session(this, session));
+    }
+
+    @Override
+    public CompletableFuture<Long> snapshot() {
+        return with(ReplicatedLog::snapshot);
+    }
+
+    @Override
+    public long timeMillis() {
+        ReplicatedLog log = joined();
+        return log != null ? log.timeMillis() : ReplicatedLog.super.timeMillis();
+    }
+
+    @Override
+    public boolean hasEnded(NodeId other) {
+        ReplicatedLog log = joined();
+        return log != null && log.hasEnded(other);
+    }
+
+    /** Returns the log's status. Before the group has been joined, the role is RECOVERING and nothing else is known. */
+    @Override
+    public GroupStatus status() {
+        ReplicatedLog log = joined();
+        return log != null
+                ? log.status()
+                : new GroupStatus(
+                        new ReplicaId(node.id(), NO_LOG),
+                        Role.RECOVERING,
+                        0,
+                        null,
+                        null,
+                        0,
+                        0,
+                        0,
+                        null,
+                        List.of(),
+                        SnapshotStatus.NONE,
+                        null);
+    }
+
+    @Override
+    public Registration onStatus(Consumer<GroupStatus> listener) {
+        ReplicatedLog log = joined();
+        return log != null ? log.onStatus(listener) : new LaterRegistration(listener);
+    }
+
+    /**
+     * Returns the leadership. Before the group has been joined, this instance does not lead, and the returned object
+     * follows the log that will be joined.
+     */
+    @Override
+    public GroupLeadership leadership() {
+        ReplicatedLog log = joined();
+        return log != null ? log.leadership() : ReplicatedLog.super.leadership();
+    }
+
+    @Override
+    public CompletableFuture<GroupStatus> awaitInSync(Duration timeout) {
+        ReplicatedLog log = joined();
+        return log != null ? log.awaitInSync(timeout) : later(timeout, it -> it.awaitInSync(timeout));
+    }
+
+    @Override
+    public CompletableFuture<GroupStatus> awaitReady(Duration timeout) {
+        ReplicatedLog log = joined();
+        return log != null ? log.awaitReady(timeout) : later(timeout, it -> it.awaitReady(timeout));
+    }
+
+    @Override
+    public CompletableFuture<GroupStatus> awaitLeader(Duration timeout) {
+        ReplicatedLog log = joined();
+        return log != null ? log.awaitLeader(timeout) : later(timeout, it -> it.awaitLeader(timeout));
+    }
+
+    @Override
+    public CompletableFuture<TransferResult> transferTo(NodeId target) {
+        return with(log -> log.transferTo(target));
+    }
+
+    @Override
+    public CompletableFuture<TransferResult> handOver() {
+        return with(ReplicatedLog::handOver);
+    }
+
+    @Override
+    public CompletableFuture<GroupStatus> removeMember(NodeId member) {
+        return with(log -> log.removeMember(member));
+    }
+
+    @Override
+    public CompletableFuture<GroupStatus> admitMember(NodeId member) {
+        return with(log -> log.admitMember(member));
+    }
+
+    @Override
+    public void close() {
+        refuse("group " + group + " was never joined by " + node.id()
+                + ": the application has ended before; use another instance");
+        ReplicatedLog log = joined();
+        if (log != null) {
+            log.close();
+        }
+    }
+
+    @Override
+    public String toString() {
+        ReplicatedLog log = joined();
+        return log != null ? log.toString() : group + "@" + node.id() + " not joined yet";
+    }
+
+    /** Registers the listener as soon as the group is joined, unless the registration has been closed by then. */
+    private final class LaterRegistration implements Registration {
+        private @Nullable Registration registration;
+        private boolean closed;
+
+        LaterRegistration(Consumer<GroupStatus> listener) {
+            joined.thenAccept(log -> begin(log, listener));
+        }
+
+        private synchronized void begin(ReplicatedLog log, Consumer<GroupStatus> listener) {
+            if (!closed) {
+                registration = log.onStatus(listener);
+            }
+        }
+
+        @Override
+        public synchronized void close() {
+            closed = true;
+            if (registration != null) {
+                registration.close();
+            }
+        }
+    }
+}

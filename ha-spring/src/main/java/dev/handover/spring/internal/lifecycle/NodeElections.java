@@ -1,0 +1,109 @@
+package dev.handover.spring.internal.lifecycle;
+
+import dev.handover.GroupId;
+import dev.handover.replication.HaNode;
+import dev.handover.spring.LeaderOnly;
+import dev.handover.spring.internal.observation.LogObservations;
+import dev.handover.spring.internal.properties.HandoverProperties;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.ApplicationListener;
+
+/**
+ * The elections of {@link LeaderOnly} methods that name neither a group nor a bean. If the nodes keep the configuration
+ * themselves ({@code handover.voters}), such an election needs nothing else. It is joined with the groups, when the
+ * application is ready. Any thread may call the methods.
+ */
+public final class NodeElections implements ApplicationListener<HandoverLifecycle.Joined>, DisposableBean {
+    private final ObjectProvider<HaNode> node;
+    private final HandoverProperties properties;
+    private final LogObservations observations;
+    private final Map<String, ManagedLog> all = new TreeMap<>();
+    private boolean joined;
+    private volatile boolean hasSharedState;
+
+    public NodeElections(ObjectProvider<HaNode> node, HandoverProperties properties, LogObservations observations) {
+        this.node = node;
+        this.properties = properties;
+        this.observations = observations;
+    }
+
+    /** Returns the elections of the application; null if its nodes do not keep the configuration themselves. */
+    public static @Nullable NodeElections in(ListableBeanFactory beans) {
+        NodeElections elections = beans.getBeanProvider(NodeElections.class).getIfAvailable();
+        return elections != null && elections.arePossible() ? elections : null;
+    }
+
+    private boolean arePossible() {
+        HaNode own = node.getIfUnique();
+        return own != null && (properties.voters() != null || own.voterStatus().isPresent());
+    }
+
+    /**
+     * Returns the log of an election, which is added if it is new.
+     *
+     * @throws IllegalArgumentException if the name cannot be that of an election
+     */
+    public synchronized ManagedLog get(String name) {
+        if (hasSharedState && name.equals(SharedGroup.NAME)) {
+            throw new IllegalArgumentException("'" + name + "' is the group of the SharedState bean");
+        }
+        ManagedLog log = all.computeIfAbsent(
+                name, added -> ManagedLog.ofElection(added, node.getObject(), properties, observations));
+        if (joined) { // a bean that was created later
+            log.join();
+        }
+        return log;
+    }
+
+    /** Keeps elections from the group of the shared state. Returns false if one has its name already. */
+    public synchronized boolean reserveForSharedState() {
+        hasSharedState = !all.containsKey(SharedGroup.NAME);
+        return hasSharedState;
+    }
+
+    @Override
+    public synchronized void onApplicationEvent(HandoverLifecycle.Joined event) {
+        joined = true;
+    }
+
+    @Override
+    public synchronized void destroy() {
+        all.values().forEach(ManagedLog::close);
+    }
+
+    /** Returns the logs of the elections. */
+    public synchronized List<ManagedLog> logs() {
+        return List.copyOf(all.values());
+    }
+
+    /** Returns the logs of state machines, and then those of the elections. */
+    public List<ManagedLog> and(ObjectProvider<ManagedLog> others) {
+        List<ManagedLog> logs = new ArrayList<>(others.orderedStream().toList());
+        logs.addAll(logs());
+        return logs;
+    }
+
+    /**
+     * Returns the groups whose leader should get the requests of clients: those with a state machine. If there are
+     * none, these are the elections. The shared state counts only if there is no other group, so that using it does not
+     * change where requests go.
+     */
+    public SortedSet<GroupId> served(HaNode of) {
+        SortedSet<GroupId> candidates = new TreeSet<>(of.groups());
+        if (hasSharedState && candidates.size() > 1) {
+            candidates.remove(GroupId.of(SharedGroup.NAME));
+        }
+        SortedSet<GroupId> groups = new TreeSet<>(candidates);
+        logs().forEach(election -> groups.remove(election.group()));
+        return groups.isEmpty() ? candidates : groups;
+    }
+}

@@ -1,0 +1,207 @@
+package dev.handover.spring.internal.lifecycle;
+
+import dev.handover.GroupId;
+import dev.handover.Registration;
+import dev.handover.continuity.Dependencies;
+import dev.handover.logging.Loggers;
+import dev.handover.replication.GroupStatus;
+import dev.handover.timing.Timers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.event.GenericApplicationListener;
+import org.springframework.core.ResolvableType;
+
+/**
+ * Delays {@link ReadinessState#ACCEPTING_TRAFFIC} until this instance has caught up with its groups for the first time.
+ * It revokes that state after a replica has stopped itself because of a fault, and while this instance leads a group
+ * but cannot commit anything, and while a critical dependency is down.
+ *
+ * <p>The state does not change after a lost election, while the leader is unknown for a moment, or when a replica has
+ * left the in-sync set. Such an instance still serves, through the leader.
+ */
+public final class ReadinessGate implements GenericApplicationListener, DisposableBean {
+    private static final Logger LOG = Loggers.of(ReadinessGate.class);
+    /** Longest wait for catching up, which in effect is unlimited. */
+    private static final Duration FOR_EVER = Duration.ofDays(365);
+
+    private final ApplicationContext context;
+    private final Supplier<List<ManagedLog>> logs;
+    private final boolean learner;
+    private final ReentrantLock lock = new ReentrantLock();
+    private volatile @Nullable List<ManagedLog> groups;
+    private volatile boolean watching;
+    private volatile boolean caughtUp;
+    private volatile boolean faulted;
+    /** Groups that this instance leads without being able to commit. */
+    private final Set<GroupId> stalled = ConcurrentHashMap.newKeySet();
+    /** Whether a critical dependency is down. */
+    private volatile boolean outage;
+
+    private volatile @Nullable Registration looks;
+    private volatile boolean closed;
+
+    /** Whether everything else is ready for traffic. */
+    private boolean wanted;
+    /** Whether this gate refuses traffic at the moment. */
+    private boolean holding;
+
+    /**
+     * Creates the gate. {@code availability} is a parameter only so that its bean is created first. It then receives
+     * each event before this listener does. This matters because the last event that it receives determines the state.
+     */
+    public ReadinessGate(
+            ApplicationContext context,
+            ApplicationAvailability availability,
+            Supplier<List<ManagedLog>> logs,
+            boolean learner) {
+        this.context = context;
+        this.logs = logs;
+        this.learner = learner;
+        LOG.debug("Readiness is held back by groups; it is {} now", availability.getReadinessState());
+    }
+
+    @Override
+    public boolean supportsEventType(ResolvableType eventType) {
+        return AvailabilityChangeEvent.class.isAssignableFrom(eventType.toClass());
+    }
+
+    @Override
+    public void onApplicationEvent(ApplicationEvent event) {
+        if (event instanceof AvailabilityChangeEvent<?> change
+                && change.getState() instanceof ReadinessState state
+                && change.getSource() != this) {
+            settle(() -> {
+                begin();
+                wanted = state == ReadinessState.ACCEPTING_TRAFFIC;
+                holding = false; // the last event counts, and it was not from this gate
+            });
+            watch(); // after the state is published, since probes may be waiting for it
+        }
+    }
+
+    /** Returns whether the groups of this instance allow it to take traffic. Any thread may call this. */
+    boolean isOpen() {
+        if (groups == null) {
+            lock.lock();
+            try {
+                begin();
+            } finally {
+                lock.unlock();
+            }
+        }
+        return caughtUp && !faulted && !outage && stalled.isEmpty();
+    }
+
+    /**
+     * Applies a change and publishes the resulting state. It holds the lock while publishing, so that the state that is
+     * published last is the current one.
+     */
+    private void settle(Runnable change) {
+        lock.lock();
+        try {
+            change.run();
+            boolean hold = wanted && (!caughtUp || faulted || outage || !stalled.isEmpty());
+            if (hold != holding) {
+                holding = hold;
+                context.publishEvent(new AvailabilityChangeEvent<>(
+                        this, hold ? ReadinessState.REFUSING_TRAFFIC : ReadinessState.ACCEPTING_TRAFFIC));
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Finds the groups. Without any group, this instance counts as caught up. */
+    private void begin() {
+        if (groups == null) {
+            List<ManagedLog> all = logs.get();
+            caughtUp = all.isEmpty();
+            groups = all;
+        }
+    }
+
+    private void watch() {
+        Dependencies dependencies =
+                watching ? null : context.getBeanProvider(Dependencies.class).getIfUnique();
+        List<ManagedLog> all;
+        lock.lock();
+        try {
+            if (!watching && !closed && dependencies != null) {
+                looks = Timers.SHARED.every(1, TimeUnit.SECONDS, () -> look(dependencies));
+            }
+            List<ManagedLog> known = groups;
+            all = watching || known == null ? List.of() : known;
+            watching = true;
+        } finally {
+            lock.unlock();
+        }
+        if (!all.isEmpty()) {
+            CompletableFuture.allOf(all.stream()
+                            .map(log -> learner ? log.awaitLeader(FOR_EVER) : log.awaitInSync(FOR_EVER))
+                            .toArray(CompletableFuture[]::new))
+                    .whenCompleteAsync(
+                            (done, failure) -> {
+                                if (failure == null) {
+                                    settle(() -> caughtUp = true);
+                                } else {
+                                    LOG.debug("Never caught up", failure);
+                                }
+                            },
+                            Timers.SHARED);
+            all.forEach(log -> log.onStatus(status -> look(log, status)));
+        }
+    }
+
+    private void look(Dependencies dependencies) {
+        boolean now = dependencies.outage().isPresent(); // which logs the reason
+        if (now != outage && !closed) {
+            settle(() -> outage = now);
+        }
+    }
+
+    @Override
+    public void destroy() {
+        closed = true;
+        Registration running = looks;
+        if (running != null) {
+            running.close();
+        }
+    }
+
+    private void look(ManagedLog log, GroupStatus status) {
+        if ((status.stalled() != null) != stalled.contains(log.group())) { // the node logs the reason
+            settle(() -> {
+                if (status.stalled() == null) {
+                    stalled.remove(log.group());
+                } else {
+                    stalled.add(log.group());
+                }
+            });
+        }
+        if (status.fault() != null) {
+            settle(() -> {
+                if (!faulted) {
+                    faulted = true;
+                    LOG.warn(
+                            "{}: this instance takes no traffic any more, because its replica has stopped itself: {}",
+                            log.group(),
+                            status.fault());
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,172 @@
+package dev.handover.spring.internal.methods;
+
+import dev.handover.guard.Guard;
+import dev.handover.guard.GuardRegistry;
+import dev.handover.logging.Loggers;
+import dev.handover.spring.Guarded;
+import dev.handover.spring.internal.properties.GuardProperties;
+import dev.handover.spring.internal.properties.InvalidPropertyException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+
+/**
+ * Finds the guard that an annotation names: a bean of the application, a guard from the properties, or a new one with
+ * the defaults.
+ */
+public final class GuardBeans implements SmartInitializingSingleton {
+    private static final Logger LOG = Loggers.of(GuardBeans.class);
+
+    private final ListableBeanFactory beans;
+    private final GuardRegistry registry;
+    private final Map<String, GuardProperties> configured;
+    private final Map<String, Guard> found = new ConcurrentHashMap<>();
+
+    /**
+     * Creates the lookup and checks the configured guards.
+     *
+     * @throws InvalidPropertyException names the key, the value and a remedy
+     */
+    public GuardBeans(ListableBeanFactory beans, GuardRegistry registry, Map<String, GuardProperties> configured) {
+        this.beans = beans;
+        this.registry = registry;
+        this.configured = new TreeMap<>(configured);
+        this.configured.forEach((name, guard) -> guard.build(name, GuardRegistry.create()));
+    }
+
+    /**
+     * Creates all configured guards that the application does not define as beans, so that they are shown and measured
+     * before their first call. Runs when the application's own guards exist.
+     */
+    @Override
+    public void afterSingletonsInstantiated() {
+        Map<String, Guard> own = new TreeMap<>(beans.getBeansOfType(Guard.class));
+        for (String name : configured.keySet()) {
+            Guard bean = own(name, own).orElse(null);
+            if (bean != null
+                    && !bean.isCritical()
+                    && Objects.requireNonNull(configured.get(name)).critical()) {
+                throw new InvalidPropertyException(
+                        GuardProperties.PREFIX + "." + name + ".critical",
+                        "has no effect, because the application has a bean for this guard",
+                        "Call critical() on the builder of that bean, and leave the property out.");
+            } else if (bean != null) {
+                LOG.warn("{}.{} is not used: the application has a bean for this guard", GuardProperties.PREFIX, name);
+            } else {
+                get(name);
+            }
+        }
+    }
+
+    /**
+     * Warns of settings that no annotated method uses. The application still starts, because a bean with access to the
+     * registry may look a guard up by its name.
+     *
+     * @param named the names in {@link Guarded}
+     */
+    void warnOfUnused(Set<String> named) {
+        Map<String, Guard> own = new TreeMap<>(beans.getBeansOfType(Guard.class));
+        for (String name : configured.keySet()) {
+            boolean isUsed = own(name, own).isPresent()
+                    || named.stream().anyMatch(method -> uniform(method).equals(uniform(name)));
+            if (!isUsed && !isRegistryInjected()) {
+                LOG.warn(
+                        "{}.{} has no effect: no method has @Guarded(\"{}\"), only {}; correct the name, or leave it out",
+                        GuardProperties.PREFIX,
+                        name,
+                        name,
+                        new TreeSet<>(named));
+            }
+        }
+    }
+
+    private boolean isRegistryInjected() {
+        if (beans instanceof ConfigurableBeanFactory factory) {
+            for (String bean : beans.getBeanNamesForType(GuardRegistry.class, true, false)) {
+                for (String dependent : factory.getDependentBeans(bean)) {
+                    if (!dependent.startsWith("handover")) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Returns the name of the guard that an annotation means, without creating it; empty if there is none. */
+    public String nameOf(String annotated) {
+        Map<String, Guard> own = new TreeMap<>(beans.getBeansOfType(Guard.class));
+        if (annotated.isEmpty()) {
+            return own.size() == 1 ? Objects.requireNonNullElse(get("").name(), "") : ""; // null from a mock
+        }
+        return own(annotated, own).map(Guard::name).orElseGet(() -> configuredName(annotated));
+    }
+
+    /** Returns what the properties say stops without each guard, by the name of the guard. */
+    public Map<String, List<String>> neededFor() {
+        Map<String, List<String>> all = new TreeMap<>();
+        configured.forEach((name, settings) -> all.put(
+                nameOf(name),
+                settings.neededFor().stream().filter(text -> !text.isBlank()).toList()));
+        return all;
+    }
+
+    Guard get(String name) {
+        return found.computeIfAbsent(name, this::find);
+    }
+
+    private Guard find(String name) {
+        Map<String, Guard> own = new TreeMap<>(beans.getBeansOfType(Guard.class));
+        if (name.isEmpty()) {
+            if (own.size() != 1) {
+                throw new IllegalStateException(
+                        "@Guarded without a name needs exactly one bean of type Guard, and there are " + own.size()
+                                + " " + own.keySet() + "; name the guard in the annotation");
+            }
+            return own.values().iterator().next();
+        }
+        String key = configuredName(name);
+        return own(name, own).or(() -> registry.find(key)).orElseGet(() -> made(key));
+    }
+
+    private static Optional<Guard> own(String name, Map<String, Guard> own) {
+        Guard bean = own.get(name);
+        return bean != null
+                ? Optional.of(bean)
+                : own.values().stream()
+                        .filter(guard -> name.equals(guard.name()))
+                        .findFirst();
+    }
+
+    private Guard made(String name) {
+        GuardProperties settings = configured.get(name);
+        return settings == null ? Guard.named(name).in(registry).build() : settings.build(name, registry);
+    }
+
+    /**
+     * Returns the name under which the guard is configured. Property keys lose special characters, and environment
+     * variables lose capitals, so 'Stock_Service' may be configured as 'stockservice'.
+     */
+    private String configuredName(String name) {
+        return configured.containsKey(name) || registry.find(name).isPresent()
+                ? name
+                : configured.keySet().stream()
+                        .filter(key -> uniform(key).equals(uniform(name)))
+                        .findFirst()
+                        .orElse(name);
+    }
+
+    private static String uniform(String name) {
+        return name.replaceAll("[^\\p{L}\\p{N}]", "").toLowerCase(Locale.ROOT);
+    }
+}

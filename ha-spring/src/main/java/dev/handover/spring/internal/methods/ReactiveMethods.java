@@ -1,0 +1,141 @@
+package dev.handover.spring.internal.methods;
+
+import dev.handover.Registration;
+import dev.handover.guard.Guard;
+import dev.handover.guard.GuardTimeoutException;
+import dev.handover.leadership.Leadership;
+import java.lang.reflect.Method;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.ReactiveAdapter;
+import reactor.core.Exceptions;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * Intercepts methods whose work begins when the returned publisher is subscribed to. The method is called at that time,
+ * once for each subscription. Needs Reactor. Types of other libraries are converted.
+ */
+final class ReactiveMethods {
+    private ReactiveMethods() {}
+
+    /** Calls the method and returns its result. */
+    interface Call {
+        @Nullable
+        Object proceed() throws Throwable;
+    }
+
+    /**
+     * Checks the leadership at each subscription, and cancels the work when the leadership ends.
+     *
+     * @param skipped if this instance does not lead, whether the publisher completes without an element; otherwise
+     *     it fails
+     */
+    static Object leading(LeaderCall call, boolean skipped) {
+        Mono<Optional<Leadership.Leading>> checked = Mono.defer(() -> {
+            Mono<Optional<Leadership.Leading>> now = Mono.fromCallable(() -> Optional.ofNullable(call.check()));
+            return Schedulers.isInNonBlockingThread() // the check may wait for the other replicas
+                    ? now.subscribeOn(Schedulers.boundedElastic())
+                    : now;
+        });
+        Flux<Object> work = checked.flatMapMany(found -> found.map(leading -> unless(
+                        publisher(call.method(), () -> call.proceed(leading)),
+                        failed -> call.whenEnded(leading, failed)))
+                .orElseGet(() -> skipped ? Flux.empty() : Flux.error(call.elsewhere())));
+        return returned(call.method(), work);
+    }
+
+    /**
+     * Returns the same work, but cancels it and fails if the registered callback is called before the work has ended.
+     */
+    private static Flux<Object> unless(Flux<Object> work, Function<Consumer<Throwable>, Registration> register) {
+        return Flux.defer(() -> {
+            AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+            Mono<Throwable> failed = Mono.create(sink -> {
+                Registration registered = register.apply(cause -> {
+                    failure.set(cause);
+                    sink.success(cause);
+                });
+                sink.onDispose(registered::close);
+            });
+            return work.takeUntilOther(failed) // a failure of the other publisher would not cancel the work
+                    .concatWith(Mono.defer(() -> {
+                        Throwable cause = failure.get();
+                        return cause == null ? Mono.empty() : Mono.error(cause);
+                    }));
+        });
+    }
+
+    /**
+     * Passes each subscription through the guard. A subscription to a single result is retried as the guard is
+     * configured. A subscription to a stream is one call that lasts as long as the stream, and is not retried.
+     */
+    static Object guarded(Method method, Guard guard, Call call) {
+        Flux<Object> work = adapter(method).isMultiValue()
+                ? Flux.defer(() -> stream(method, guard.withoutRetries(), call))
+                : Flux.deferContextual(context -> Mono.fromFuture(() -> guard.stage(() -> publisher(method, call)
+                        .singleOrEmpty()
+                        .contextWrite(context)
+                        .toFuture())));
+        return returned(method, work);
+    }
+
+    private static Flux<Object> stream(Method method, Guard guard, Call call) {
+        CompletableFuture<Object> end = new CompletableFuture<>();
+        AtomicBoolean ended = new AtomicBoolean();
+        CompletableFuture<Object> permit = guard.stage(() -> end);
+        if (permit.isCompletedExceptionally()) {
+            return Flux.from(Mono.fromFuture(permit));
+        }
+        Flux<Object> work = publisher(method, call)
+                .doOnComplete(() -> {
+                    ended.set(true);
+                    end.complete(ended);
+                })
+                .doOnError(failure -> {
+                    ended.set(true);
+                    end.completeExceptionally(failure);
+                })
+                .doOnCancel(() -> permit.cancel(true));
+        return unless(work, failed -> {
+            permit.whenComplete((done, failure) -> {
+                if (failure instanceof GuardTimeoutException && !ended.get()) {
+                    failed.accept(failure);
+                }
+            });
+            return () -> {};
+        });
+    }
+
+    /** Makes the call at each subscription. */
+    static Object called(Method method, Call call) {
+        return returned(method, publisher(method, call));
+    }
+
+    /** Returns a publisher that calls the method at each subscription. If the method throws, the publisher fails. */
+    private static Flux<Object> publisher(Method method, Call call) {
+        return Flux.defer(() -> {
+            try {
+                return adapter(method).toPublisher(call.proceed());
+            } catch (Throwable e) {
+                throw Exceptions.propagate(e);
+            }
+        });
+    }
+
+    private static Object returned(Method method, Flux<Object> work) {
+        ReactiveAdapter adapter = adapter(method);
+        return adapter.fromPublisher(adapter.isMultiValue() ? work : work.singleOrEmpty());
+    }
+
+    private static ReactiveAdapter adapter(Method method) {
+        return Objects.requireNonNull(Answer.adapter(method.getReturnType()));
+    }
+}

@@ -1,0 +1,20 @@
+/**
+ * Internal: what the auto-configurations create. No release promises this package or those below it. Each part imports
+ * only parts that come before it, so read them in this order:
+ *
+ * <ol>
+ *   <li>{@code properties}: binds and checks the properties
+ *   <li>{@code connection}: TLS, the embedded ZooKeeper, and the connection of a rehearsal
+ *   <li>{@code observation}: observations and traces of commands and failovers
+ *   <li>{@code lifecycle}: joins and leaves groups, and decides on readiness
+ *   <li>{@code methods}: intercepts annotated methods, and checks that their annotations take effect
+ *   <li>{@code scheduling}: scheduled methods that run on the leader
+ *   <li>{@code actuator}: health and the endpoint
+ *   <li>{@code web}: HTTP answers to exceptions
+ *   <li>{@code testing}: connections that a test can cut
+ * </ol>
+ */
+@NullMarked
+package dev.handover.spring.internal;
+
+import org.jspecify.annotations.NullMarked;

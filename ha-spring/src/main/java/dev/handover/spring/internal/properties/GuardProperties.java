@@ -1,0 +1,226 @@
+package dev.handover.spring.internal.properties;
+
+import dev.handover.guard.AdaptiveLimit;
+import dev.handover.guard.BreakerSettings;
+import dev.handover.guard.Guard;
+import dev.handover.guard.GuardBuilder;
+import dev.handover.guard.GuardRegistry;
+import dev.handover.guard.RetrySettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * Settings of a guard, {@code handover.guards.NAME}. What is not set has the default of {@link GuardBuilder}.
+ *
+ * @param timeLimit Time after which a call is given up; 2 s by default, 0 for no limit. Too short: slow answers are
+ *     lost; too long: calls that no caller needs any longer hold permits.
+ * @param interrupts Whether a call that is given up is cancelled, or its thread interrupted.
+ * @param controlReserve Number of calls of control traffic that are allowed when the bulkhead is full; 2 by default, 0
+ *     for none.
+ * @param critical Whether the instance is not ready while the service is down.
+ * @param neededFor What stops working without the service, in addition to the methods that are annotated.
+ * @param circuitBreaker Refuses calls while too many fail or are slow.
+ * @param bulkhead Limits concurrent calls.
+ * @param retry Repeats calls. Off unless max-attempts is set.
+ */
+public record GuardProperties(
+        @Nullable Duration timeLimit,
+        @DefaultValue("true") boolean interrupts,
+        @Nullable Integer controlReserve,
+        @DefaultValue("false") boolean critical,
+        @DefaultValue List<String> neededFor,
+        @DefaultValue CircuitBreaker circuitBreaker,
+        @DefaultValue Bulkhead bulkhead,
+        @DefaultValue Retry retry) {
+    /** Longest time limit of a guard. A longer configured value means no limit. */
+    private static final Duration FOR_EVER = Duration.ofDays(1);
+
+    /** Prefix of the properties. */
+    public static final String PREFIX = "handover.guards";
+
+    /**
+     * The circuit breaker.
+     *
+     * @param enabled Whether there is one.
+     * @param failureRateThreshold Percentage of failed calls at which it opens; 50 by default.
+     * @param slowCallRateThreshold Percentage of slow calls at which it opens; 80 by default.
+     * @param slowCallDurationThreshold Duration from which a call is slow; the time limit by default.
+     * @param slidingWindowSize Number of last calls that count; 50 by default.
+     * @param minimumNumberOfCalls Number of calls before it can open; 10 by default, or the window if that is smaller.
+     * @param permittedNumberOfCallsInHalfOpenState Number of probes after it was open; 3 by default.
+     * @param waitDurationInOpenState How long it stays open. By default 1 s, then twice as long each time, up to 30 s.
+     */
+    record CircuitBreaker(
+            @DefaultValue("true") boolean enabled,
+            @Nullable Float failureRateThreshold,
+            @Nullable Float slowCallRateThreshold,
+            @Nullable Duration slowCallDurationThreshold,
+            @Nullable Integer slidingWindowSize,
+            @Nullable Integer minimumNumberOfCalls,
+            @Nullable Integer permittedNumberOfCallsInHalfOpenState,
+            @Nullable Duration waitDurationInOpenState) {
+        private BreakerSettings settings() {
+            BreakerSettings defaults = BreakerSettings.DEFAULTS;
+            int window = or(slidingWindowSize, defaults.slidingWindowSize());
+            return new BreakerSettings(
+                    or(failureRateThreshold, defaults.failureRateThreshold()),
+                    or(slowCallRateThreshold, defaults.slowCallRateThreshold()),
+                    slowCallDurationThreshold,
+                    window,
+                    or(minimumNumberOfCalls, Math.min(window, defaults.minimumNumberOfCalls())),
+                    or(permittedNumberOfCallsInHalfOpenState, defaults.permittedNumberOfCallsInHalfOpenState()),
+                    waitDurationInOpenState);
+        }
+    }
+
+    /**
+     * The bulkhead.
+     *
+     * @param enabled Whether there is one.
+     * @param maxConcurrentCalls A fixed limit. By default the limit is adaptive.
+     * @param adaptive The adaptive limit.
+     */
+    record Bulkhead(
+            @DefaultValue("true") boolean enabled, @Nullable Integer maxConcurrentCalls, @Nullable Adaptive adaptive) {}
+
+    /**
+     * A limit that adapts to the latency of the calls.
+     *
+     * @param initial Limit at the start; 20 by default, within min and max.
+     * @param min Smallest limit; 4 by default.
+     * @param max Largest limit; 200 by default.
+     * @param window Time between two changes; 100 ms by default.
+     * @param tolerance Latency up to which calls are not considered to wait for each other, as a multiple of the
+     *     long-term latency; 1.5 by default.
+     */
+    record Adaptive(
+            @Nullable Integer initial,
+            @Nullable Integer min,
+            @Nullable Integer max,
+            @Nullable Duration window,
+            @Nullable Double tolerance) {
+        private AdaptiveLimit limit() {
+            AdaptiveLimit defaults = AdaptiveLimit.DEFAULTS;
+            int least = or(min, defaults.min());
+            int most = or(max, defaults.max());
+            return new AdaptiveLimit(
+                    or(initial, Math.max(least, Math.min(most, defaults.initial()))),
+                    least,
+                    most,
+                    or(window, defaults.window()),
+                    or(tolerance, defaults.tolerance()));
+        }
+    }
+
+    /**
+     * Retries of at most one in ten calls.
+     *
+     * @param maxAttempts Number of attempts including the first one, from 2 to 10. No retries by default.
+     * @param waitDuration Wait before the second attempt, doubled before each further one; 50 ms by default.
+     * @param maxWaitDuration Longest wait; 2 s by default, or wait-duration if that is longer.
+     */
+    record Retry(@Nullable Integer maxAttempts, @Nullable Duration waitDuration, @Nullable Duration maxWaitDuration) {
+        private Optional<RetrySettings> settings(String key) {
+            if (maxAttempts == null) {
+                if (waitDuration != null || maxWaitDuration != null) {
+                    throw new InvalidPropertyException(
+                            key + ".max-attempts",
+                            "is not set beside waits of retries",
+                            "Set it to 2 to 10, or leave the waits out.");
+                }
+                return Optional.empty();
+            }
+            RetrySettings defaults = RetrySettings.attempts(maxAttempts);
+            Duration wait = or(waitDuration, defaults.waitDuration());
+            Duration longest = wait.compareTo(defaults.maxWaitDuration()) > 0 ? wait : defaults.maxWaitDuration();
+            return Optional.of(new RetrySettings(maxAttempts, wait, or(maxWaitDuration, longest)));
+        }
+    }
+
+    /**
+     * Builds the guard and registers it.
+     *
+     * @throws InvalidPropertyException names the key, the value and a remedy
+     */
+    public Guard build(String name, GuardRegistry registry) {
+        String key = PREFIX + "." + name;
+        GuardBuilder guard = checked(key, () -> Guard.named(name).in(registry));
+        if (timeLimit != null) {
+            checked(
+                    key + ".time-limit",
+                    () -> timeLimit.isZero() || timeLimit.compareTo(FOR_EVER) > 0
+                            ? guard.withoutTimeLimit()
+                            : guard.timeLimit(timeLimit));
+        }
+        if (critical) {
+            guard.critical();
+        }
+        if (!interrupts) {
+            guard.withoutInterrupts();
+        }
+        if (controlReserve != null) {
+            checked(key + ".control-reserve", () -> guard.controlReserve(controlReserve));
+        }
+        if (circuitBreaker.enabled) {
+            String breaker = key + ".circuit-breaker";
+            PropertyNames.checked(
+                    breaker,
+                    PropertyNames.below(
+                            breaker,
+                            "failureRateThreshold",
+                            "slowCallRateThreshold",
+                            "slowCallDurationThreshold",
+                            "slidingWindowSize",
+                            "minimumNumberOfCalls",
+                            "permittedNumberOfCallsInHalfOpenState",
+                            "waitDurationInOpenState"),
+                    () -> guard.circuitBreaker(circuitBreaker.settings()));
+        } else {
+            guard.withoutCircuitBreaker();
+        }
+        bulkhead(key + ".bulkhead", guard);
+        String retries = key + ".retry";
+        PropertyNames.checked(
+                        retries,
+                        PropertyNames.below(retries, "maxAttempts", "waitDuration", "maxWaitDuration"),
+                        () -> retry.settings(retries))
+                .ifPresent(guard::retry);
+        return checked(key, guard::build);
+    }
+
+    private void bulkhead(String key, GuardBuilder guard) {
+        Integer fixed = bulkhead.maxConcurrentCalls;
+        Adaptive adaptive = bulkhead.adaptive;
+        if (fixed != null && adaptive != null) {
+            throw new InvalidPropertyException(
+                    key + ".max-concurrent-calls",
+                    fixed + " stands beside a limit that finds itself",
+                    "Use one of the two, and leave the other out: " + key + ".max-concurrent-calls or " + key
+                            + ".adaptive.");
+        }
+        if (!bulkhead.enabled) {
+            guard.withoutBulkhead();
+        } else if (fixed != null) {
+            checked(key + ".max-concurrent-calls", () -> guard.bulkhead(fixed));
+        } else if (adaptive != null) {
+            PropertyNames.checked(
+                    key + ".adaptive",
+                    PropertyNames.below(key + ".adaptive", "initial", "min", "max", "window", "tolerance"),
+                    () -> guard.bulkhead(adaptive.limit()));
+        }
+    }
+
+    private static <T> T checked(String key, Supplier<T> setting) {
+        return PropertyNames.checked(key, Map.of(), setting);
+    }
+
+    private static <T> T or(@Nullable T value, T otherwise) {
+        return Objects.requireNonNullElse(value, otherwise);
+    }
+}

@@ -1,0 +1,766 @@
+package dev.handover.spring.internal.properties;
+
+import dev.handover.NodeId;
+import dev.handover.continuity.DrillOptions;
+import dev.handover.continuity.DrillWindow;
+import dev.handover.continuity.EvidenceKey;
+import dev.handover.continuity.Failure;
+import dev.handover.continuity.Targets;
+import dev.handover.election.zookeeper.ConnectStrings;
+import dev.handover.election.zookeeper.ZooKeeperAccess;
+import java.io.UncheckedIOException;
+import java.lang.reflect.RecordComponent;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * The properties of an application. A property that is not set has the default of the builder that it configures, so
+ * that each default exists once. Unknown properties are an error. Values are checked when they are bound; whether a
+ * required one is missing is checked when a bean needs it.
+ *
+ * @param nodeId Name of this process. It must be unique in the cluster and stay the same after a restart. Required,
+ *     unless the application has its own HaNode.
+ * @param dataDirectory Directory of the logs, which no other process may use at the same time. Required, unless the
+ *     application has its own HaNode.
+ * @param cluster Name of the cluster, and of the znode that contains its data. Clusters that share a ZooKeeper need
+ *     different names, and all nodes of a cluster the same. By default the cluster is 'default' and the znode
+ *     'handover'.
+ * @param voters Nodes that keep the configuration of the groups, so that no other service is needed: 'self' for
+ *     development, or three or five as name=host:port, such as a=10.0.0.1:7101,b=10.0.0.2:7101,c=10.0.0.3:7101. The
+ *     same on every node, also on those that are not named. Either this or a ZooKeeper is required.
+ * @param commandTimeout Timeout of commands and reads; 5 s by default. Too small: a failover that callers would not
+ *     have noticed becomes an error; too big: callers wait although there will be no answer.
+ * @param failureTimeout Time without a message after which a node is considered dead; 500 ms by default. It matters for
+ *     hosts that vanish, because the end of a process is noticed immediately. Too small: garbage collections cause
+ *     failovers; too big: a vanished host interrupts writes for that long.
+ * @param minInSync Least number of in-sync replicas; with fewer, writes are refused. 1 by default. The value of an
+ *     existing group is raised to it, but never lowered.
+ * @param spare Number of in-sync replicas that a write does not wait for, in groups of three and more: 0 or 1. By
+ *     default 1, and 0 for groups that an earlier preview has created.
+ * @param enabled Whether Handover is configured.
+ * @param allowUnprotectedMethods Whether methods with @LeaderOnly and @Fenced run on every instance, and unfenced,
+ *     where there is no group, election or fence, and those with @Guarded without a guard where Handover is switched
+ *     off. For development and tests; by default such an application does not start.
+ * @param join When groups and elections are joined. READY: when the application is ready, after all its runners. START:
+ *     when its context has started, so that runners can use the logs.
+ * @param handOverTimeout How long a stop waits until another instance leads.
+ * @param stopDelay How long the web server continues after the leadership was transferred, before it begins to drain.
+ *     Choose a little more than load balancers take to notice that this instance is no longer ready.
+ * @param readiness Whether the application is ready only after it has caught up with its groups, and no longer when a
+ *     replica has stopped itself.
+ * @param groups Group of a StateMachine bean, by the bean's name. Takes precedence over its HandoverGroup annotation.
+ * @param guards Settings of guards, by their names: handover.guards.NAME.time-limit, and others below circuit-breaker,
+ *     bulkhead and retry.
+ * @param sessionTimeout Time without a command after which the group forgets a session; 10 min by default, at least
+ *     four times command-timeout. Too small: clocks that differ by that much end active sessions; too big: sessions of
+ *     dead processes use memory for that long.
+ * @param drainTimeout How long a stop waits, for each group, until the other replicas have everything; 2 s by default.
+ * @param heartbeat Longest time between two messages of a leader; a tenth of failure-timeout by default.
+ * @param readLeases How long the leader may answer linearizable reads without asking the other replicas. This relies on
+ *     clocks. Off by default.
+ * @param learner Whether this node only follows and answers reads. It is then never in sync and never leads.
+ * @param zone Zone of this node, such as a data centre or rack. Replicas in one zone are reported as a risk. None by
+ *     default.
+ * @param host Name of the machine on which this node runs, if its virtual machine shares it with others. Replicas on
+ *     one host are reported as a risk. By default, nodes on one kernel count as being on one host.
+ * @param maxCommandSize Largest size of a command; 1 MB by default. Must be the same on every node.
+ * @param maxPendingCommands Largest number of commands and reads in progress, for each group; further ones are refused.
+ *     16384 by default.
+ * @param maxPendingSize Largest total size of these commands, for each group; 64 MB by default.
+ * @param maxFeatureLevel Highest feature level of this node; the newest by default. Set it on every node to keep the
+ *     way back to an older release.
+ * @param transferWhenSlow Whether this node gives its leaderships to other nodes when its disk, process or network is
+ *     clearly slower than theirs. True by default.
+ * @param otherSite All nodes of another site that keeps a warm copy, or whose groups this site copies, as
+ *     b1=host1:7101,b2=host2:7101. Set it on both sites. There is no other site when it is not set.
+ * @param secondSite Whether this node is of the second site, which begins by copying. False by default.
+ * @param recordFailovers Whether this node records the failovers of its groups, as proof of what the application
+ *     survives. True by default.
+ * @param continuity Targets for failovers, and the key that signs their records.
+ * @param drills Drills: failovers that are caused on purpose.
+ * @param snapshotSize Size of the log after which a snapshot is taken, for each group; 256 MB by default. About the
+ *     size of the state is a good value.
+ * @param snapshotInterval Time after which a snapshot is taken even after few changes; 1 h by default.
+ * @param tracing Traces.
+ * @param storage Files of the logs.
+ * @param archive Continuous copy of the groups in another place.
+ * @param zookeeper ZooKeeper, which has the configurations of the groups.
+ * @param transport Connections between the nodes.
+ * @param ssl TLS between the nodes, and between candidates of an election that watch each other.
+ * @param election An election without a log.
+ * @param web Answers to HTTP requests.
+ */
+@ConfigurationProperties(prefix = "handover", ignoreUnknownFields = false)
+public record HandoverProperties(
+        @Nullable String nodeId,
+        @Nullable String dataDirectory,
+        @Nullable String cluster,
+        @Nullable List<String> voters,
+        @Nullable Duration commandTimeout,
+        @Nullable Duration failureTimeout,
+        @Nullable Integer minInSync,
+        @Nullable Integer spare,
+        @DefaultValue("true") boolean enabled,
+        @DefaultValue("false") boolean allowUnprotectedMethods,
+        @DefaultValue("ready") Join join,
+        @DefaultValue("10s") Duration handOverTimeout,
+        @DefaultValue("0s") Duration stopDelay,
+        @DefaultValue("true") boolean readiness,
+        @DefaultValue Map<String, String> groups,
+        @DefaultValue Map<String, GuardProperties> guards,
+        @Nullable Duration sessionTimeout,
+        @Nullable Duration drainTimeout,
+        @Nullable Duration heartbeat,
+        @Nullable Duration readLeases,
+        @Nullable Boolean learner,
+        @Nullable String zone,
+        @Nullable String host,
+        @Nullable DataSize maxCommandSize,
+        @Nullable Integer maxPendingCommands,
+        @Nullable DataSize maxPendingSize,
+        @Nullable Integer maxFeatureLevel,
+        @Nullable Boolean transferWhenSlow,
+        @Nullable String otherSite,
+        @Nullable Boolean secondSite,
+        @Nullable Boolean recordFailovers,
+        @DefaultValue Continuity continuity,
+        @DefaultValue Drills drills,
+        @Nullable DataSize snapshotSize,
+        @Nullable Duration snapshotInterval,
+        @DefaultValue Tracing tracing,
+        @DefaultValue Storage storage,
+        @DefaultValue Archive archive,
+        @DefaultValue Zookeeper zookeeper,
+        @DefaultValue Transport transport,
+        @DefaultValue Ssl ssl,
+        @DefaultValue Election election,
+        @DefaultValue Web web) {
+    private static final Duration DEFAULT_COMMAND_TIMEOUT = Duration.ofSeconds(5); // the default of HaNode
+
+    /**
+     * Longest duration. Longer ones mean "for ever" and are reduced to this one, because they would not fit into
+     * nanoseconds.
+     */
+    private static final Duration FOR_EVER = Duration.ofDays(3650);
+
+    private static final Duration SHORTEST_FAILURE_TIMEOUT = Duration.ofMillis(10);
+
+    /** Default directory in development for the logs of a node and the data of the embedded ZooKeeper. */
+    public static final Path DEVELOPMENT = Path.of("handover-data");
+
+    private static final String CLUSTER_PATTERN = "[A-Za-z0-9][A-Za-z0-9_.-]{0,63}";
+
+    public HandoverProperties {
+        nodeId = PropertyValues.stripped(nodeId);
+        if (nodeId != null && !nodeId.isEmpty()) { // an empty value, as from ${NODE:}, matters only if there is a node
+            PropertyValues.node(nodeId);
+        }
+        if (dataDirectory != null && !dataDirectory.isBlank()) {
+            PropertyValues.directory("handover.data-directory", dataDirectory);
+        }
+        if (cluster != null && (!cluster.matches(CLUSTER_PATTERN) || cluster.equals("zookeeper"))) {
+            throw new InvalidPropertyException(
+                    "handover.cluster",
+                    "'" + cluster + "' cannot be the name of a cluster and its znode",
+                    "Use 1 to 64 letters, digits, and after the first character also '-', '_' and '.'; 'zookeeper' is"
+                            + " ZooKeeper's own.");
+        }
+        if (VoterSetting.of(voters) != null) {
+            checkNoZooKeeper(zookeeper, election);
+        }
+        ElectionSetting.checkOneSite(election.path, otherSite);
+        PropertyValues.checkPositive("handover.command-timeout", commandTimeout, "5s");
+        PropertyValues.checkPositive("handover.failure-timeout", failureTimeout, "500ms");
+        PropertyValues.checkPositive("handover.hand-over-timeout", handOverTimeout, "10s");
+        if (stopDelay.isNegative()) {
+            throw new InvalidPropertyException(
+                    "handover.stop-delay", stopDelay + " is negative", "Use a duration such as 1s, or leave it out.");
+        }
+        PropertyValues.checkPositive("handover.session-timeout", sessionTimeout, "10m");
+        PropertyValues.checkPositive("handover.drain-timeout", drainTimeout, "2s");
+        PropertyValues.checkPositive("handover.heartbeat", heartbeat, "50ms");
+        PropertyValues.checkPositive("handover.snapshot-interval", snapshotInterval, "1h");
+        if (failureTimeout != null && failureTimeout.compareTo(SHORTEST_FAILURE_TIMEOUT) < 0) {
+            throw new InvalidPropertyException(
+                    "handover.failure-timeout",
+                    failureTimeout + " is shorter than an ordinary pause of a process",
+                    "Use 10ms at least; 500ms is the default.");
+        }
+        handOverTimeout = handOverTimeout.compareTo(FOR_EVER) > 0 ? FOR_EVER : handOverTimeout;
+        stopDelay = stopDelay.compareTo(FOR_EVER) > 0 ? FOR_EVER : stopDelay;
+        PropertyValues.checkSize("handover.max-command-size", maxCommandSize, Integer.MAX_VALUE, "1MB");
+        PropertyValues.checkSize("handover.max-pending-size", maxPendingSize, Long.MAX_VALUE, "64MB");
+        PropertyValues.checkSize("handover.snapshot-size", snapshotSize, Long.MAX_VALUE, "256MB");
+        if (minInSync != null && minInSync < 1) {
+            throw new InvalidPropertyException(
+                    "handover.min-in-sync",
+                    minInSync + " is below 1",
+                    "Use 1 to go on alone after a failure, 2 to have every write on two disks at any time.");
+        }
+    }
+
+    private static void checkNoZooKeeper(Zookeeper zookeeper, Election election) {
+        boolean named = zookeeper.connectString != null
+                && !String.join("", zookeeper.connectString).isBlank();
+        if (named || zookeeper.embedded) {
+            throw new InvalidPropertyException(
+                    VoterSetting.KEY,
+                    "is set beside handover.zookeeper." + (named ? "connect-string" : "embedded")
+                            + ", and the configuration of the groups can be in one place only",
+                    "Remove one of the two, on all instances the same. Instances that have data of groups keep the"
+                            + " place that they have.");
+        }
+        ElectionSetting.refuseBesideVoters(election.path);
+    }
+
+    /** Returns the nodes that keep the configuration of the groups; null if another service does. */
+    public @Nullable VoterSetting voterSetting() {
+        return VoterSetting.of(voters);
+    }
+
+    /** Returns whether everything runs on this host, so that names, directories and addresses have defaults. */
+    boolean isDevelopment() {
+        VoterSetting setting = voterSetting();
+        return zookeeper.embedded || setting != null && setting.isLocal();
+    }
+
+    /** Returns whether this process needs no others, and therefore no name of its own. */
+    public boolean isAlone() {
+        VoterSetting setting = voterSetting();
+        return zookeeper.embedded || setting != null && setting.isSelf();
+    }
+
+    /** Returns where this node listens. */
+    public NodeAddress address() {
+        return new NodeAddress(this);
+    }
+
+    /** Returns the names of all properties. Those of maps end with the name of the map. */
+    static List<String> names() {
+        List<String> names = new ArrayList<>();
+        names("handover", HandoverProperties.class, names);
+        return names;
+    }
+
+    /** Returns the names that have settings below them, the shortest first. */
+    static List<String> parents() {
+        return names().stream()
+                .map(name -> name.substring(0, name.lastIndexOf('.')))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** Adds the names of a group of settings. */
+    static void names(String prefix, Class<?> type, List<String> names) {
+        for (RecordComponent component : type.getRecordComponents()) {
+            String name = prefix + "."
+                    + component.getName().replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT);
+            if (component.getType().isRecord()) {
+                names(name, component.getType(), names);
+            } else {
+                names.add(name);
+            }
+        }
+    }
+
+    /** When groups are joined. */
+    public enum Join {
+        /** When the application is ready, after its runners. */
+        READY,
+        /** When the application's context has started. */
+        START
+    }
+
+    /**
+     * What the application promises about failures. Use the same settings on all nodes.
+     *
+     * @param maxProofAge How old the last proof of a failure may be. 90 days when it is not set.
+     * @param target How long each failure may interrupt the application.
+     * @param signingKey File with the Ed25519 key (PEM) that signs this node's records of failovers. They are not
+     *     signed when it is not set.
+     * @param availability Percentage of minutes in which no caller may wait longer than the shortest target, such as
+     *     99.9. There is no error budget of good minutes when it is not set.
+     */
+    public record Continuity(
+            @Nullable Duration maxProofAge,
+            @DefaultValue Target target,
+            @Nullable String signingKey,
+            @Nullable Double availability) {
+        public Continuity {
+            targets(maxProofAge, target, availability);
+        }
+
+        Targets targets() {
+            return targets(maxProofAge, target, availability);
+        }
+
+        private static Targets targets(@Nullable Duration maxAge, Target target, @Nullable Double availability) {
+            String key = "handover.continuity.max-proof-age";
+            try {
+                Targets targets = maxAge == null ? Targets.NONE : Targets.NONE.withMaxAge(maxAge);
+                for (Map.Entry<Failure, Duration> each : target.all().entrySet()) {
+                    key = "handover.continuity.target." + each.getKey().id();
+                    targets = targets.with(each.getKey(), each.getValue());
+                }
+                key = "handover.continuity.availability";
+                return availability == null ? targets : targets.withAvailability(availability);
+            } catch (IllegalArgumentException e) {
+                throw new InvalidPropertyException(key, e);
+            }
+        }
+
+        public @Nullable EvidenceKey evidenceKey() {
+            if (signingKey == null || signingKey.isBlank()) {
+                return null;
+            }
+            try {
+                return EvidenceKey.read(Path.of(signingKey.strip()));
+            } catch (IllegalArgumentException | UncheckedIOException e) { // also thrown for an invalid path
+                throw new InvalidPropertyException(
+                        "handover.continuity.signing-key",
+                        String.valueOf(e.getMessage()),
+                        "Name the file of an Ed25519 key in PEM, or leave it out: then records are not signed.");
+            }
+        }
+    }
+
+    /**
+     * The longest interruption that each failure may cause (RTO). While a target is set, each node reads through the
+     * leaders of its groups once a second, to measure interruptions as callers see them.
+     *
+     * @param handOver A planned hand-over, as in every deployment. No target when it is not set.
+     * @param killed The end of the leader's process. No target when it is not set.
+     * @param silent The loss of the leader's machine or network. No target when it is not set.
+     * @param stopped A leader that stops itself because of a fault. No target when it is not set.
+     * @param rebuilt How long a replica with an empty disk may take until it is in sync again. No target when it is
+     *     not set.
+     * @param storeAway Interruption while ZooKeeper does not answer. No target when it is not set.
+     * @param restored How long a restore from the archive may take. No target when it is not set.
+     */
+    record Target(
+            @Nullable Duration handOver,
+            @Nullable Duration killed,
+            @Nullable Duration silent,
+            @Nullable Duration stopped,
+            @Nullable Duration rebuilt,
+            @Nullable Duration storeAway,
+            @Nullable Duration restored) {
+        private Map<Failure, Duration> all() {
+            Map<Failure, @Nullable Duration> given = new EnumMap<>(Failure.class);
+            given.put(Failure.HAND_OVER, handOver);
+            given.put(Failure.KILLED, killed);
+            given.put(Failure.SILENT, silent);
+            given.put(Failure.STOPPED, stopped);
+            given.put(Failure.REBUILT, rebuilt);
+            given.put(Failure.STORE_AWAY, storeAway);
+            given.put(Failure.RESTORED, restored);
+            Map<Failure, Duration> set = new EnumMap<>(Failure.class);
+            given.forEach((failure, target) -> {
+                if (target != null) {
+                    set.put(failure, target);
+                }
+            });
+            return set;
+        }
+    }
+
+    /**
+     * Drills.
+     *
+     * @param window When a drill by hand-over starts automatically, once a week for the whole cluster, such as
+     *     'TUE-THU 10:00-16:00 Europe/Berlin'. No drill starts automatically when it is not set.
+     * @param supervised Whether a supervisor, such as systemd or Kubernetes, restarts this process when it ends.
+     *     Drills may end the process then.
+     * @param abortAfter Time of failed reads by callers after which a drill is aborted, unless the failure has a
+     *     target. 10 s when it is not set.
+     * @param settle How long the set of in-sync nodes of a group must have been unchanged before a drill. 1 min
+     *     when it is not set.
+     */
+    record Drills(
+            @Nullable String window,
+            @DefaultValue("false") boolean supervised,
+            @Nullable Duration abortAfter,
+            @Nullable Duration settle) {
+        Drills {
+            if (window != null && !window.isBlank()) {
+                window(window);
+            }
+        }
+
+        private static DrillWindow window(String text) {
+            try {
+                return DrillWindow.parse(text);
+            } catch (IllegalArgumentException e) {
+                throw new InvalidPropertyException(
+                        "handover.drills.window",
+                        String.valueOf(e.getMessage()),
+                        "Use days, times and a zone, such as 'TUE-THU 10:00-16:00 Europe/Berlin', or leave it out.");
+            }
+        }
+
+        DrillOptions options() {
+            DrillOptions options = DrillOptions.DEFAULTS
+                    .withWindow(window == null || window.isBlank() ? null : window(window))
+                    .withSupervised(supervised);
+            options = abortAfter == null ? options : options.withAbortAfter(abortAfter);
+            return settle == null ? options : options.withSettle(settle);
+        }
+    }
+
+    /**
+     * Traces.
+     *
+     * @param propagate Whether a command carries the context of its trace to each replica that applies it, which adds
+     *     about a hundred bytes to each traced command. Every node of the group must run a release of ha-spring that
+     *     supports this, even if it does not set the property.
+     */
+    public record Tracing(@DefaultValue("false") boolean propagate) {}
+
+    /**
+     * Answers to HTTP requests.
+     *
+     * @param problemDetails Whether a request whose controller throws an exception of Handover is answered with a
+     *     status that says whether the client may send it again (503 with Retry-After, 504 or 422) and a problem
+     *     detail.
+     */
+    record Web(@DefaultValue("true") boolean problemDetails) {}
+
+    /**
+     * Files of the logs.
+     *
+     * @param segmentSize Size of a segment; 64 MB by default.
+     * @param reserve Space that must stay free on the disk; 64 MB by default.
+     */
+    record Storage(@Nullable DataSize segmentSize, @Nullable DataSize reserve) {
+        Storage {
+            PropertyValues.checkSize("handover.storage.segment-size", segmentSize, Long.MAX_VALUE, "64MB");
+        }
+    }
+
+    /**
+     * Archive.
+     *
+     * @param store Where the groups are archived: file:/mnt/backup, s3://bucket/prefix, or what an ArchiveStoreProvider
+     *     opens. The same on every node. Nothing is archived when it is not set and there is no ArchiveStore bean.
+     * @param keys Keys that encrypt the archive, each as NAME:KEY with 32 bytes in Base64. The first one encrypts, all
+     *     of them decrypt. Not encrypted when it is not set.
+     * @param interval Longest time until a change is uploaded. 1 s when it is not set.
+     * @param retention How far back a group can be restored. 30 days when it is not set.
+     * @param backlog How much log a node keeps for the archive alone while the store is away. 4GB when it is not set.
+     * @param rehearse Whether the application restores its groups from the archive instead of joining them, reports how
+     *     long that took and what would have been lost, and ends.
+     */
+    public record Archive(
+            @Nullable String store,
+            @Nullable List<String> keys,
+            @Nullable Duration interval,
+            @Nullable Duration retention,
+            @Nullable DataSize backlog,
+            @DefaultValue("false") boolean rehearse) {}
+
+    /**
+     * ZooKeeper.
+     *
+     * @param connectString Servers as host:port, separated by commas or as a list, with an optional chroot at the end:
+     *     zk1:2181,zk2:2181/shop. For those who have a ZooKeeper; see handover.voters.
+     * @param embedded Whether the application runs its own ZooKeeper, for development. Nothing else has to be set then.
+     *     While this process is stopped, no failover is possible.
+     * @param port Port of the embedded ZooKeeper on the loopback interface, for instances in other directories on this
+     *     host. By default a free one, which stays the same after a restart.
+     * @param dataDirectory Data directory of the embedded ZooKeeper. Instances on this host with the same directory
+     *     share the ZooKeeper. 'handover-data/zookeeper' by default.
+     * @param sessionTimeout Time without contact after which ZooKeeper removes this process from the members; 10 s by
+     *     default. An election waits that long for a dead leader. The failover of a group does not depend on it.
+     * @param username User by which this process authenticates itself to ZooKeeper (digest scheme), for the node and
+     *     for the election. All instances need the same one, and only they may then change the znodes that are created.
+     * @param password Password of that user. It goes to the server in clear text, so use TLS with it.
+     * @param acl Access list of the znodes that are created, as scheme:id:permissions of zkCli.sh, for example
+     *     x509:CN=orders-1:cdrwa. By default only the user has access, or every client if there is no user.
+     * @param ssl TLS to ZooKeeper.
+     */
+    public record Zookeeper(
+            @Nullable List<String> connectString,
+            @DefaultValue("false") boolean embedded,
+            @Nullable String port,
+            @Nullable String dataDirectory,
+            @Nullable Duration sessionTimeout,
+            @Nullable String username,
+            @Nullable String password,
+            @Nullable List<String> acl,
+            @DefaultValue ZookeeperSsl ssl) {
+        public Zookeeper {
+            if (embedded && ssl.bundle != null) {
+                throw new InvalidPropertyException(
+                        ZookeeperSsl.KEY,
+                        "is '" + ssl.bundle + "' beside handover.zookeeper.embedded=true",
+                        "The embedded ZooKeeper is for development, has no TLS and listens on loopback: leave the"
+                                + " bundle out, or name servers in handover.zookeeper.connect-string.");
+            }
+            String servers = connectString == null ? "" : String.join(",", connectString);
+            if (!servers.isBlank()) {
+                checkConnectString(servers);
+            }
+            if (embedded && !servers.isBlank()) {
+                throw new InvalidPropertyException(
+                        "handover.zookeeper.embedded",
+                        "is true beside the connect string '" + servers + "'",
+                        "Use the embedded ZooKeeper for development, or those of handover.zookeeper.connect-string,"
+                                + " and leave the other property out.");
+            }
+            boolean ofKubernetes = port != null && port.startsWith("tcp://"); // set for a service handover-zookeeper
+            if (embedded || !ofKubernetes) {
+                PropertyValues.checkPort(
+                        "handover.zookeeper.port", PropertyValues.portNumber("handover.zookeeper.port", port));
+            }
+            PropertyValues.checkPositive("handover.zookeeper.session-timeout", sessionTimeout, "10s");
+            access(username, password, acl);
+        }
+
+        public ZooKeeperAccess access() {
+            return access(username, password, acl);
+        }
+
+        /** Returns whether there are settings for connections to a ZooKeeper that runs elsewhere. */
+        boolean hasAccessSettings() {
+            return username != null || acl != null || sessionTimeout != null || ssl.bundle != null;
+        }
+
+        private static ZooKeeperAccess access(
+                @Nullable String username, @Nullable String password, @Nullable List<String> acl) {
+            if ((username == null) != (password == null)) {
+                throw new InvalidPropertyException(
+                        username == null ? "handover.zookeeper.password" : "handover.zookeeper.username",
+                        "is one half of the credentials",
+                        "Set handover.zookeeper.username and handover.zookeeper.password, or neither.");
+            }
+            ZooKeeperAccess access = ZooKeeperAccess.OPEN;
+            if (username != null && password != null) {
+                try {
+                    access = ZooKeeperAccess.digest(username.strip(), password);
+                } catch (IllegalArgumentException e) {
+                    throw new InvalidPropertyException("handover.zookeeper.username", e);
+                }
+            }
+            try {
+                return acl == null ? access : access.withAcl(acl.toArray(String[]::new));
+            } catch (IllegalArgumentException e) {
+                throw new InvalidPropertyException("handover.zookeeper.acl", e);
+            }
+        }
+
+        private static void checkConnectString(String servers) {
+            try {
+                ConnectStrings.check(servers);
+            } catch (IllegalArgumentException e) {
+                throw new InvalidPropertyException("handover.zookeeper.connect-string", e);
+            }
+        }
+
+        /** Returns the port of the embedded ZooKeeper; 0 for any free one. */
+        public int embeddedPort() {
+            Integer given = PropertyValues.portNumber("handover.zookeeper.port", port);
+            return given == null ? 0 : given;
+        }
+
+        public String requiredConnectString() {
+            if (connectString == null) {
+                throw new InvalidPropertyException(
+                        VoterSetting.KEY,
+                        "is not set, and no ZooKeeper is named instead",
+                        VoterSetting.REMEDY_WITH_ZOOKEEPER);
+            }
+            return PropertyValues.required(
+                    "handover.zookeeper.connect-string",
+                    String.join(",", connectString),
+                    VoterSetting.REMEDY_WITH_ZOOKEEPER);
+        }
+
+        public Path directory() {
+            return dataDirectory == null
+                    ? DEVELOPMENT.resolve("zookeeper")
+                    : PropertyValues.directory("handover.zookeeper.data-directory", dataDirectory);
+        }
+    }
+
+    /**
+     * An election without a log, for work that only one instance does. If there is a group, let its leader do that
+     * work.
+     *
+     * @param path Znode of the election, such as /jobs/billing. There is a LeaderElection bean when this is set.
+     * @param candidate Name of this process in the election; node-id by default.
+     * @param priority Candidates with a higher priority come first when the next leader is elected.
+     * @param zone Zone of this process. Candidates in the zone of the last leader come first.
+     * @param fastTakeOver Address as host:port by which the other candidates notice the end of this process within
+     *     milliseconds. Port 0 selects a free one. Off by default.
+     * @param recordDirectory Directory in which this candidate records the failovers of the election that it sees.
+     *     Nothing is recorded when it is not set.
+     */
+    public record Election(
+            @Nullable String path,
+            @Nullable String candidate,
+            @DefaultValue("0") int priority,
+            @DefaultValue("") String zone,
+            @Nullable String fastTakeOver,
+            @Nullable String recordDirectory) {
+        public Election {
+            if (recordDirectory != null && !recordDirectory.isBlank()) {
+                PropertyValues.directory("handover.election.record-directory", recordDirectory);
+            }
+        }
+
+        /** Returns where failovers are recorded; null if they are not. */
+        public @Nullable Path records() {
+            return recordDirectory == null || recordDirectory.isBlank() ? null : Path.of(recordDirectory);
+        }
+
+        public @Nullable InetSocketAddress fastTakeOverAddress() {
+            if (fastTakeOver == null) {
+                return null;
+            }
+            int colon = fastTakeOver.lastIndexOf(':');
+            String port = fastTakeOver.substring(colon + 1);
+            boolean hasScheme = fastTakeOver.contains("/");
+            if (colon < 1 || hasScheme || !port.matches("[0-9]{1,5}") || Integer.parseInt(port) > 65535) {
+                throw new InvalidPropertyException(
+                        "handover.election.fast-take-over",
+                        "'" + fastTakeOver + "' is not host:port",
+                        "Give an address of this host that the other candidates can dial, for example 10.0.0.1:7102.");
+            }
+            return new InetSocketAddress(fastTakeOver.substring(0, colon), Integer.parseInt(port));
+        }
+    }
+
+    /**
+     * Addresses of this node for the other nodes.
+     *
+     * @param host Address or name on which this node listens. The other nodes must be able to dial it, unless
+     *     advertised-host is set. By default where handover.voters names this node. Required for other nodes.
+     * @param port Port on which this node listens; 0 selects a free one. By default where handover.voters names this
+     *     node. Required for other nodes.
+     * @param advertisedHost Address that the other nodes dial, if it is another one than host: behind address
+     *     translation, or when this node listens on all interfaces.
+     * @param advertisedPort Port that the other nodes dial; by default the one on which this node listens. Needs
+     *     advertised-host.
+     * @param maxFrameSize Largest message between nodes, which must be larger than max-command-size. By default the
+     *     transport's own.
+     */
+    public record Transport(
+            @Nullable String host,
+            @Nullable String port,
+            @Nullable String advertisedHost,
+            @Nullable Integer advertisedPort,
+            @Nullable DataSize maxFrameSize) {
+        public Transport {
+            PropertyValues.checkSize("handover.transport.max-frame-size", maxFrameSize, Integer.MAX_VALUE, "16MB");
+            host = PropertyValues.stripped(host);
+            PropertyValues.checkHost("handover.transport.host", host);
+            PropertyValues.checkHost("handover.transport.advertised-host", advertisedHost);
+            PropertyValues.checkPort(
+                    "handover.transport.port", PropertyValues.portNumber("handover.transport.port", port));
+            PropertyValues.checkPort("handover.transport.advertised-port", advertisedPort);
+            if (advertisedHost != null && advertisedHost.isBlank()) {
+                throw new InvalidPropertyException(
+                        "handover.transport.advertised-host",
+                        "is empty",
+                        "Name where the other nodes dial this one, or leave the property out.");
+            }
+            if (advertisedPort != null && advertisedHost == null) {
+                throw new InvalidPropertyException(
+                        "handover.transport.advertised-port",
+                        advertisedPort + " stands alone",
+                        "Set handover.transport.advertised-host, too.");
+            }
+        }
+
+        String requiredHost() {
+            return PropertyValues.required(
+                    "handover.transport.host",
+                    host,
+                    "Name an address of this host by which the other nodes can dial it, for example 10.0.0.1.");
+        }
+
+        int requiredPort() {
+            Integer given = PropertyValues.portNumber("handover.transport.port", port);
+            return PropertyValues.required(
+                    "handover.transport.port",
+                    given,
+                    "Choose the port for the traffic between the nodes, for example 7101; 0 has the system choose a"
+                            + " free one.");
+        }
+    }
+
+    /**
+     * TLS between the nodes.
+     *
+     * @param bundle Name of the SSL bundle with the key and certificate of this node, which names the node, and the
+     *     authorities of the other nodes. Use TLS on all nodes or on none. No TLS by default.
+     */
+    public record Ssl(@Nullable String bundle) {
+        public Ssl {
+            notBlank("handover.ssl.bundle", bundle);
+        }
+
+        private static void notBlank(String key, @Nullable String bundle) {
+            if (bundle != null && bundle.isBlank()) {
+                throw new InvalidPropertyException(
+                        key, "is empty", "Name a bundle of spring.ssl.bundle, or leave the property out.");
+            }
+        }
+    }
+
+    /**
+     * TLS to ZooKeeper.
+     *
+     * @param bundle Name of the SSL bundle with the authority of ZooKeeper's servers, and with the key and certificate
+     *     of this process, unless the servers have ssl.clientAuth=none. The connect string must name the servers'
+     *     secure port. By default no TLS, unless ZooKeeper's system properties switch it on.
+     */
+    public record ZookeeperSsl(@Nullable String bundle) {
+        public static final String KEY = "handover.zookeeper.ssl.bundle";
+
+        public ZookeeperSsl {
+            Ssl.notBlank(KEY, bundle);
+        }
+    }
+
+    public NodeId requiredNodeId() {
+        if (nodeId != null && nodeId.isEmpty()) {
+            return PropertyValues.node(nodeId); // throws an exception that explains what a node's name must look like
+        }
+        if (nodeId == null && isAlone()) {
+            return NodeId.of("local");
+        }
+        return PropertyValues.node(PropertyValues.required(
+                "handover.node-id",
+                nodeId,
+                "Give this process a name that is unique in its cluster and kept over restarts, for example"
+                        + " orders-1."));
+    }
+
+    public Path requiredDataDirectory() {
+        if (dataDirectory == null && isDevelopment()) {
+            return DEVELOPMENT.resolve(requiredNodeId().value());
+        }
+        return PropertyValues.directory(
+                "handover.data-directory",
+                PropertyValues.required(
+                        "handover.data-directory",
+                        dataDirectory,
+                        "Choose a directory that outlives restarts of this process, for example /var/lib/orders."));
+    }
+
+    public Duration commandTimeoutOrDefault() {
+        return commandTimeout == null ? DEFAULT_COMMAND_TIMEOUT : commandTimeout;
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * Internal: {@code LeaderOnlyScheduling} runs scheduled methods on the leader, and {@code CatchUpJob} makes up for
+ * missed runs. No release promises this package.
+ */
+@NullMarked
+package dev.handover.spring.internal.scheduling;
+
+import org.jspecify.annotations.NullMarked;
