@@ -4,12 +4,12 @@ import dev.handover.metrics.HandoverMetrics;
 import dev.handover.ops.OpsModel;
 import dev.handover.ops.OpsPage;
 import dev.handover.replication.HaNode;
-import dev.handover.spring.internal.actuator.AnswersHealth;
 import dev.handover.spring.internal.actuator.GroupsHealth;
-import dev.handover.spring.internal.actuator.GuardsShown;
+import dev.handover.spring.internal.actuator.GuardsRegistrar;
 import dev.handover.spring.internal.actuator.HandoverEndpoint;
 import dev.handover.spring.internal.actuator.LoadBalancerGroups;
-import dev.handover.spring.internal.actuator.OperationsShown;
+import dev.handover.spring.internal.actuator.LoadBalancerHealth;
+import dev.handover.spring.internal.actuator.OperationsRegistrar;
 import dev.handover.spring.internal.actuator.PageEvents;
 import dev.handover.spring.internal.lifecycle.NodeElections;
 import dev.handover.spring.internal.observation.NodeObservations;
@@ -97,13 +97,13 @@ public final class HandoverActuatorAutoConfiguration {
         }
 
         @Bean
-        OperationsShown handoverOperationsShown(OpsModel model, ListableBeanFactory beans) {
-            return new OperationsShown(model, beans);
+        OperationsRegistrar handoverOperationsShown(OpsModel model, ListableBeanFactory beans) {
+            return new OperationsRegistrar(model, beans);
         }
 
         @Bean
-        GuardsShown handoverGuardsShown(OpsModel model, ListableBeanFactory beans) {
-            return new GuardsShown(model, beans);
+        GuardsRegistrar handoverGuardsShown(OpsModel model, ListableBeanFactory beans) {
+            return new GuardsRegistrar(model, beans);
         }
 
         @Bean
@@ -141,15 +141,15 @@ public final class HandoverActuatorAutoConfiguration {
 
         @Bean
         @ConditionalOnEnabledHealthIndicator("handover")
-        AnswersHealth handoverLeaderHealthContributor(HaNode node, NodeElections elections, OpsModel model) {
-            return new AnswersHealth(
+        LoadBalancerHealth handoverLeaderHealthContributor(HaNode node, NodeElections elections, OpsModel model) {
+            return new LoadBalancerHealth(
                     () -> elections.served(node), group -> model.health().leader(group));
         }
 
         @Bean
         @ConditionalOnEnabledHealthIndicator("handover")
-        AnswersHealth handoverInSyncHealthContributor(HaNode node, OpsModel model) {
-            return new AnswersHealth(node::groups, group -> model.health().inSync(group, -1));
+        LoadBalancerHealth handoverInSyncHealthContributor(HaNode node, OpsModel model) {
+            return new LoadBalancerHealth(node::groups, group -> model.health().inSync(group, -1));
         }
 
         @Bean

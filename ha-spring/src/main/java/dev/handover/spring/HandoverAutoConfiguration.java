@@ -30,10 +30,10 @@ import dev.handover.spring.internal.properties.ArchiveBeans;
 import dev.handover.spring.internal.properties.ConditionalOnSetting;
 import dev.handover.spring.internal.properties.HandoverProperties;
 import dev.handover.spring.internal.properties.InvalidPropertyException;
+import dev.handover.spring.internal.properties.LenientBindHandler;
 import dev.handover.spring.internal.properties.NodeSettings;
 import dev.handover.spring.internal.properties.PropertiesBeanName;
 import dev.handover.spring.internal.properties.PropertyNames;
-import dev.handover.spring.internal.properties.Spellings;
 import dev.handover.spring.internal.properties.VoterSetting;
 import io.micrometer.observation.ObservationRegistry;
 import java.io.IOException;
@@ -127,7 +127,7 @@ public final class HandoverAutoConfiguration {
 
     @Bean
     static ConfigurationPropertiesBindHandlerAdvisor handoverSpellings(Environment environment) {
-        return handler -> new Spellings(handler, environment);
+        return handler -> new LenientBindHandler(handler, environment);
     }
 
     @Bean

@@ -3,7 +3,7 @@ package dev.handover.spring;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Dependencies;
 import dev.handover.replication.HaNode;
-import dev.handover.spring.internal.actuator.DependenciesFound;
+import dev.handover.spring.internal.actuator.DependencyDiscovery;
 import dev.handover.spring.internal.lifecycle.ReadinessGate;
 import dev.handover.spring.internal.properties.ConditionalOnSetting;
 import java.util.List;
@@ -33,8 +33,8 @@ public final class HandoverDependenciesAutoConfiguration {
     }
 
     @Bean
-    DependenciesFound handoverDependenciesFound(Dependencies dependencies, ConfigurableListableBeanFactory beans) {
-        return new DependenciesFound(dependencies, beans);
+    DependencyDiscovery handoverDependenciesFound(Dependencies dependencies, ConfigurableListableBeanFactory beans) {
+        return new DependencyDiscovery(dependencies, beans);
     }
 
     /** The readiness of an application that has only guards and fences. */

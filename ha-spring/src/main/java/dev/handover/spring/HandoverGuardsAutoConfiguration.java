@@ -7,7 +7,7 @@ import dev.handover.spring.internal.methods.GuardBeans;
 import dev.handover.spring.internal.methods.GuardedInterceptor;
 import dev.handover.spring.internal.properties.ConditionalOnSetting;
 import dev.handover.spring.internal.properties.GuardProperties;
-import dev.handover.spring.internal.properties.Spellings;
+import dev.handover.spring.internal.properties.LenientBindHandler;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.RuntimeHints;
@@ -59,7 +59,7 @@ public final class HandoverGuardsAutoConfiguration {
                 .bind(
                         GuardProperties.PREFIX,
                         Bindable.mapOf(String.class, GuardProperties.class),
-                        new Spellings(
+                        new LenientBindHandler(
                                 new NoUnboundElementsBindHandler(
                                         BindHandler.DEFAULT, new UnboundElementsSourceFilter()),
                                 environment))

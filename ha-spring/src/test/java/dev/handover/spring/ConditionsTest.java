@@ -16,9 +16,9 @@ import dev.handover.metrics.HandoverMetrics;
 import dev.handover.ops.OpsModel;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.transport.Transport;
-import dev.handover.spring.internal.actuator.AnswersHealth;
 import dev.handover.spring.internal.actuator.GroupsHealth;
 import dev.handover.spring.internal.actuator.HandoverEndpoint;
+import dev.handover.spring.internal.actuator.LoadBalancerHealth;
 import dev.handover.spring.internal.actuator.PageEvents;
 import dev.handover.spring.internal.connection.LocalZooKeeper;
 import dev.handover.spring.internal.lifecycle.ReadinessGate;
@@ -195,7 +195,7 @@ class ConditionsTest {
             assertThat(context)
                     .hasSingleBean(OpsModel.class)
                     .doesNotHaveBean(GroupsHealth.class)
-                    .doesNotHaveBean(AnswersHealth.class);
+                    .doesNotHaveBean(LoadBalancerHealth.class);
         });
         full(plain(new ApplicationContextRunner(AnnotationConfigServletWebApplicationContext::new)), "e")
                 .run(context -> {

@@ -18,7 +18,7 @@ import dev.handover.replication.StateMachine;
 import dev.handover.shared.SharedLock;
 import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
-import dev.handover.spring.internal.actuator.AnswersHealth;
+import dev.handover.spring.internal.actuator.LoadBalancerHealth;
 import dev.handover.spring.internal.lifecycle.TestContextMark;
 import dev.handover.spring.internal.properties.MissingBeanAnalyzer;
 import dev.handover.spring.jackson.JacksonCodec;
@@ -221,7 +221,7 @@ class SharedStateBeanTest {
     }
 
     private static List<String> components(ConfigurableApplicationContext context, String contributor) {
-        return context.getBean(contributor, AnswersHealth.class).stream()
+        return context.getBean(contributor, LoadBalancerHealth.class).stream()
                 .map(entry -> entry.name())
                 .toList();
     }

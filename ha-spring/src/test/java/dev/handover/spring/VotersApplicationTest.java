@@ -16,8 +16,8 @@ import dev.handover.replication.HaNode;
 import dev.handover.replication.InMemoryNetwork;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.transport.Transport;
-import dev.handover.spring.internal.actuator.AnswersHealth;
 import dev.handover.spring.internal.actuator.GroupsHealth;
+import dev.handover.spring.internal.actuator.LoadBalancerHealth;
 import dev.handover.spring.internal.lifecycle.EmbeddedSettings;
 import dev.handover.spring.internal.lifecycle.TestContextMark;
 import dev.handover.spring.internal.methods.LeadershipSources;
@@ -249,7 +249,7 @@ class VotersApplicationTest {
                 start("one", List.of(Billing.class, StateMachinesTest.OrderBook.class), "--handover.voters=self");
         HaNode node = context.getBean(HaNode.class);
         assertThat(node.groups()).hasToString("[billing, orders]");
-        assertThat(context.getBean("handoverLeaderHealthContributor", AnswersHealth.class).stream())
+        assertThat(context.getBean("handoverLeaderHealthContributor", LoadBalancerHealth.class).stream())
                 .extracting(entry -> entry.name())
                 .containsExactly("orders");
         assertThat(new GroupsHealth(node).stream())

@@ -57,7 +57,7 @@ public final class FencedInterceptor implements MethodInterceptor {
                     method + " is @Fenced, and its work goes on when it has returned, without the"
                             + " fence: return the result itself");
         }
-        if (Answer.of(method) == Answer.PUBLISHER) {
+        if (ReturnKind.of(method) == ReturnKind.PUBLISHER) {
             return ReactiveMethods.called(method, () -> {
                 guard.admit(epoch);
                 return Invocations.copy(invocation).proceed();

@@ -31,7 +31,7 @@ public final class GuardedInterceptor implements MethodInterceptor {
         Guard named = guards.get().get(rule.value());
         Guard repeated = rule.idempotent() ? named.idempotent() : named;
         Guard guard = rule.control() ? repeated.control() : repeated;
-        return switch (Answer.of(method)) {
+        return switch (ReturnKind.of(method)) {
             case PUBLISHER ->
                 ReactiveMethods.guarded(
                         method, guard, () -> Invocations.copy(invocation).proceed());

@@ -62,7 +62,7 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
             return LeaderCall.proceed(invocation, method, LeaderCall.EVERYWHERE);
         }
         LeaderCall call = new LeaderCall(invocation, method, sources.get().get(rule.value()), counts.get());
-        if (Answer.of(method) == Answer.PUBLISHER) {
+        if (ReturnKind.of(method) == ReturnKind.PUBLISHER) {
             boolean isJob = AnnotatedElementUtils.hasAnnotation(method, Scheduled.class);
             return ReactiveMethods.leading(call, isJob && !rule.refuse());
         }
@@ -86,7 +86,7 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
         if (type == Optional.class) {
             return Optional.empty();
         }
-        if (Answer.of(call.method()) == Answer.STAGE) {
+        if (ReturnKind.of(call.method()) == ReturnKind.STAGE) {
             return CompletableFuture.failedFuture(failure);
         }
         throw failure;

@@ -129,7 +129,7 @@ public final class MethodProtection
         if (CatchUpRule.on(method.method()) != null) {
             CatchUpRule.scheduled(method.method());
         }
-        String answer = Answer.obstacle(method.method());
+        String answer = ReturnKind.obstacle(method.method());
         if (answer != null) {
             throw UnprotectedMethods.refusal(
                     method,

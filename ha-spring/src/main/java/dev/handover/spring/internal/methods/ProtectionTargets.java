@@ -231,7 +231,7 @@ final class ProtectionTargets {
      */
     static boolean outlives(Class<?> fence, Method method) {
         boolean covers = !JdbcFence.class.isAssignableFrom(fence) && !InMemoryFence.class.isAssignableFrom(fence);
-        return !covers && Answer.of(method) != Answer.NOW && !isAsync(method);
+        return !covers && ReturnKind.of(method) != ReturnKind.NOW && !isAsync(method);
     }
 
     private static boolean isAsync(Method method) {

@@ -136,6 +136,6 @@ final class ReactiveMethods {
     }
 
     private static ReactiveAdapter adapter(Method method) {
-        return Objects.requireNonNull(Answer.adapter(method.getReturnType()));
+        return Objects.requireNonNull(ReturnKind.adapter(method.getReturnType()));
     }
 }

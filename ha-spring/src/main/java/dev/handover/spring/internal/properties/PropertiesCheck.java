@@ -19,7 +19,7 @@ public final class PropertiesCheck implements BeanFactoryPostProcessor {
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
         if (isWanted(environment)) {
-            ConfigurationMistakes mistakes = new ConfigurationMistakes(environment, beans);
+            ConfigurationValidator mistakes = new ConfigurationValidator(environment, beans);
             List<InvalidPropertyException> found = mistakes.find();
             if (!found.isEmpty()) {
                 throw InvalidPropertyException.of(found);
@@ -34,7 +34,7 @@ public final class PropertiesCheck implements BeanFactoryPostProcessor {
         if (!isWanted(environment)) {
             return first;
         }
-        ConfigurationMistakes mistakes = new ConfigurationMistakes(environment, beans);
+        ConfigurationValidator mistakes = new ConfigurationValidator(environment, beans);
         mistakes.add(first);
         return InvalidPropertyException.of(mistakes.find());
     }

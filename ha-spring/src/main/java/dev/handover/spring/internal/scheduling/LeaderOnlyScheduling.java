@@ -47,7 +47,7 @@ public final class LeaderOnlyScheduling extends ScheduledAnnotationBeanPostProce
     private @Nullable StringValueResolver resolver;
 
     LeaderOnlyScheduling() {
-        this(new EverySecond.Registrar());
+        this(new EverySecondTrigger.Registrar());
     }
 
     private LeaderOnlyScheduling(ScheduledTaskRegistrar registrar) {
@@ -73,7 +73,7 @@ public final class LeaderOnlyScheduling extends ScheduledAnnotationBeanPostProce
         if (annotation == null) {
             super.processScheduled(scheduled, method, bean);
         } else if (rule(method, annotation) != null) {
-            super.processScheduled(EverySecond.insteadOf(scheduled), method, bean);
+            super.processScheduled(EverySecondTrigger.insteadOf(scheduled), method, bean);
         }
     }
 

@@ -22,7 +22,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
  * Makes the binding of Handover's properties more tolerant. An empty default ({@code ${ZONE:}}) and {@code off} or
  * {@code none} count as not set, and white space around a value is ignored. All other properties are bound as usual.
  */
-public final class Spellings extends AbstractBindHandler {
+public final class LenientBindHandler extends AbstractBindHandler {
     private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("handover");
     private static final ConfigurationPropertyName GUARDS = ROOT.append("guards");
     private static final ConfigurationPropertyName TARGETS = ConfigurationPropertyName.of("handover.continuity.target");
@@ -53,7 +53,7 @@ public final class Spellings extends AbstractBindHandler {
 
     private final Environment environment;
 
-    public Spellings(BindHandler parent, Environment environment) {
+    public LenientBindHandler(BindHandler parent, Environment environment) {
         super(parent);
         this.environment = environment;
     }

@@ -15,12 +15,12 @@ import org.springframework.context.ApplicationListener;
  * Shows operators the elections and blue-green services with their available operations, as soon as this instance has
  * joined them.
  */
-public final class OperationsShown implements ApplicationListener<HandoverLifecycle.Joined> {
+public final class OperationsRegistrar implements ApplicationListener<HandoverLifecycle.Joined> {
     private final OpsModel model;
     private final ListableBeanFactory beans;
     private final List<Registration> shown = new ArrayList<>();
 
-    public OperationsShown(OpsModel model, ListableBeanFactory beans) {
+    public OperationsRegistrar(OpsModel model, ListableBeanFactory beans) {
         this.model = model;
         this.beans = beans;
     }

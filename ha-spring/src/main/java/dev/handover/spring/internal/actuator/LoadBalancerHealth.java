@@ -20,13 +20,13 @@ import org.springframework.boot.health.contributor.HealthIndicator;
  * Reports the health of each group to load balancers. DOWN is not a failure: it means "ask another instance". The other
  * replicas confirm each answer, which takes at most as long as the timeout of the {@code OpsHealth} model.
  */
-public final class AnswersHealth implements CompositeHealthContributor {
+public final class LoadBalancerHealth implements CompositeHealthContributor {
     private static final long LONGEST_SECONDS = 60; // a safeguard; the model's own timeout is shorter
 
     private final Supplier<? extends Collection<GroupId>> groups;
     private final Function<String, CompletableFuture<OpsHealth.Answer>> question;
 
-    public AnswersHealth(
+    public LoadBalancerHealth(
             Supplier<? extends Collection<GroupId>> groups,
             Function<String, CompletableFuture<OpsHealth.Answer>> question) {
         this.groups = groups;

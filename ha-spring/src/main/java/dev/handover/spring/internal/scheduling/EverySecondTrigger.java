@@ -20,11 +20,11 @@ import org.springframework.scheduling.support.CronTrigger;
  * With virtual threads, all tasks with a fixed delay share one thread. A fixed rate would pile up checks during a run.
  * Spring's own cron trigger would pause for as long as the clock is set back.
  */
-final class EverySecond extends CronTrigger {
+final class EverySecondTrigger extends CronTrigger {
     /** An unusual spelling, by which the registrar recognises these tasks. */
     private static final String EXPRESSION = "0-59/1 0-59/1 0-23/1 * * *";
 
-    EverySecond() {
+    EverySecondTrigger() {
         super(EXPRESSION);
     }
 
@@ -47,8 +47,9 @@ final class EverySecond extends CronTrigger {
         @Override
         public @Nullable ScheduledTask scheduleCronTask(CronTask task) {
             boolean needsTrigger =
-                    EXPRESSION.equals(task.getExpression()) && !(task.getTrigger() instanceof EverySecond);
-            return super.scheduleCronTask(needsTrigger ? new CronTask(task.getRunnable(), new EverySecond()) : task);
+                    EXPRESSION.equals(task.getExpression()) && !(task.getTrigger() instanceof EverySecondTrigger);
+            return super.scheduleCronTask(
+                    needsTrigger ? new CronTask(task.getRunnable(), new EverySecondTrigger()) : task);
         }
     }
 }

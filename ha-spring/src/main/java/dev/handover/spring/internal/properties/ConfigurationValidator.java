@@ -39,7 +39,7 @@ import org.springframework.util.unit.DataSize;
  * run again without the rejected property until nothing is rejected.
  */
 @SuppressWarnings("deprecation") // the embedded ZooKeeper keeps working
-final class ConfigurationMistakes {
+final class ConfigurationValidator {
     private static final String ROOT = "handover";
 
     /** Largest number of attempts, which bounds the search for any configuration. */
@@ -54,7 +54,7 @@ final class ConfigurationMistakes {
     private final Set<String> leftOut = new HashSet<>();
     private @Nullable HandoverProperties right;
 
-    ConfigurationMistakes(Environment environment, ConfigurableListableBeanFactory beans) {
+    ConfigurationValidator(Environment environment, ConfigurableListableBeanFactory beans) {
         this.environment = environment;
         this.beans = beans;
         unknown = new UnknownProperties(environment);
@@ -145,7 +145,7 @@ final class ConfigurationMistakes {
             return binder.bindOrCreate(
                     ROOT,
                     Bindable.of(HandoverProperties.class).withBindRestrictions(BindRestriction.NO_DIRECT_PROPERTY),
-                    new Spellings(
+                    new LenientBindHandler(
                             new NoUnboundElementsBindHandler(
                                     new IgnoreTopLevelConverterNotFoundBindHandler(),
                                     new UnboundElementsSourceFilter()),

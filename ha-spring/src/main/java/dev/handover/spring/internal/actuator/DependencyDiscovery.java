@@ -34,14 +34,14 @@ import org.springframework.core.ResolvableType;
  * the annotated methods as what stops without them. It looks again when the groups are joined, because elections exist
  * only then.
  */
-public final class DependenciesFound implements GenericApplicationListener, DisposableBean {
+public final class DependencyDiscovery implements GenericApplicationListener, DisposableBean {
     private static final int MAX_LABEL = 200;
 
     private final Dependencies dependencies;
     private final ConfigurableListableBeanFactory beans;
     private final List<Registration> added = new ArrayList<>();
 
-    public DependenciesFound(Dependencies dependencies, ConfigurableListableBeanFactory beans) {
+    public DependencyDiscovery(Dependencies dependencies, ConfigurableListableBeanFactory beans) {
         this.dependencies = dependencies;
         this.beans = beans;
     }

@@ -19,12 +19,12 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
  * Shows operators the application's groups of endpoints and its guards, that is those of every registry to which a bean
  * belongs.
  */
-public final class GuardsShown implements SmartInitializingSingleton, DisposableBean {
+public final class GuardsRegistrar implements SmartInitializingSingleton, DisposableBean {
     private final OpsModel model;
     private final ListableBeanFactory beans;
     private final List<Registration> shown = new ArrayList<>();
 
-    public GuardsShown(OpsModel model, ListableBeanFactory beans) {
+    public GuardsRegistrar(OpsModel model, ListableBeanFactory beans) {
         this.model = model;
         this.beans = beans;
     }

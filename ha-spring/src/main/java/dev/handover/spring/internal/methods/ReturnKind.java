@@ -11,7 +11,7 @@ import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.util.ClassUtils;
 
 /** When the work of a method ends, which depends on its return type. */
-enum Answer {
+enum ReturnKind {
     /** The work ends when the method returns. */
     NOW,
     /** The work ends when the returned {@link CompletionStage} completes. */
@@ -22,9 +22,9 @@ enum Answer {
     PUBLISHER;
 
     private static final boolean REACTOR =
-            ClassUtils.isPresent("reactor.core.publisher.Flux", Answer.class.getClassLoader());
+            ClassUtils.isPresent("reactor.core.publisher.Flux", ReturnKind.class.getClassLoader());
 
-    static Answer of(Method method) {
+    static ReturnKind of(Method method) {
         Class<?> type = method.getReturnType();
         if (CompletionStage.class.isAssignableFrom(type)) {
             return STAGE;
