@@ -14,7 +14,8 @@ final class LockWorkload implements Workload {
     /** An owner may lose its lock if it was silent within this time before. */
     private static final long SILENCE_NANOS = Duration.ofSeconds(17).toNanos();
 
-    private static final long MOMENT_NANOS = Duration.ofMillis(300).toNanos();
+    /** A call of {@code isValid} that begins after the end of the lease still asks the group for a second. */
+    private static final long MOMENT_NANOS = Duration.ofMillis(1200).toNanos();
 
     private static final class Owner {
         final Instance instance;

@@ -22,7 +22,7 @@ record Plan(
         return new Plan(
                 pick(random, List.of(0, 0, 1, 1, 2)),
                 Duration.ofMillis(pick(random, List.of(200, 500, 500, 1000))),
-                Duration.ofSeconds(pick(random, List.of(2, 5, 5, 15))),
+                Duration.ofSeconds(pick(random, List.of(2, 5, 5, 20))),
                 pick(random, List.of(1, 1, 1, 2, 2, 3)),
                 random.nextInt(5) == 0,
                 random.nextBoolean(),
