@@ -4,6 +4,7 @@ import dev.handover.Registration;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
+import dev.handover.internal.Environment;
 import dev.handover.replication.register.Register;
 import dev.handover.replication.register.RegisterChange.Decision;
 import java.util.Arrays;
@@ -15,7 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Small records, each in a register of its own. A record that was deleted and created again continues its versions. */
-final class VoterRecords implements RecordStore {
+final class VoterRecords implements RecordStore, Environment.Holder {
     private static final String PREFIX = "r/";
 
     private final RegisterClient client;
@@ -24,6 +25,11 @@ final class VoterRecords implements RecordStore {
     VoterRecords(RegisterClient client, VoterClocks clocks) {
         this.client = client;
         this.clocks = clocks;
+    }
+
+    @Override
+    public Environment environment() {
+        return client.environment;
     }
 
     private static @Nullable VersionedRecord recordOf(Register register) {
