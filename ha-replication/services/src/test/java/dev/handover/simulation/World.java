@@ -48,6 +48,7 @@ final class World implements AutoCloseable {
 
     private final Procedure procedure;
     private long mustServeFromNanos = Long.MAX_VALUE;
+    private long losesNoRequestFromNanos = Long.MAX_VALUE;
     private boolean quiet;
 
     World(long seed) {
@@ -181,6 +182,11 @@ final class World implements AutoCloseable {
         await(RECOVERY, () -> "all replicas are in sync:" + describe(), this::isInSync);
     }
 
+    /** Sets whether calls that begin from now on must succeed, unless their own instance is being stopped. */
+    void loseNoRequest(boolean promised) {
+        losesNoRequestFromNanos = promised ? now() : Long.MAX_VALUE;
+    }
+
     String describe() {
         return machines().stream()
                 .map(machine -> "\n  " + machine + ": "
@@ -239,7 +245,7 @@ final class World implements AutoCloseable {
         if (failure != null) {
             transcript.note(what + " failed: " + failure);
             check(
-                    !mustServe(instance, beganNanos),
+                    !mustServe(instance, beganNanos) && !(beganNanos >= losesNoRequestFromNanos && instance.runs()),
                     () -> what + " on " + instance + " fails without a fault: " + failure);
         }
     }

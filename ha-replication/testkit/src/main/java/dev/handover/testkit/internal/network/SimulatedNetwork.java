@@ -3,7 +3,10 @@ package dev.handover.testkit.internal.network;
 import dev.handover.replication.transport.Transport;
 import dev.handover.testkit.internal.SimulatedProcess;
 import dev.handover.testkit.internal.Simulator;
+import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -75,6 +78,15 @@ public final class SimulatedNetwork {
     /** Lets a host answer again. */
     public void switchOn(String host) {
         switchedOff.remove(host);
+    }
+
+    /** Returns normally if a plain socket of this host could connect to the address. Takes no time. */
+    public void connect(String from, InetSocketAddress to) throws IOException {
+        if (!answers(from, to.getHostString())) {
+            throw new SocketTimeoutException("Connect timed out: " + to);
+        } else if (listeningAt(to) == null) {
+            throw new ConnectException("Connection refused: " + to);
+        }
     }
 
     boolean isOn(String host) {
