@@ -11,7 +11,6 @@ import dev.handover.Await;
 import dev.handover.HandoverException;
 import dev.handover.NotLeaderException;
 import dev.handover.RedundancyException;
-import dev.handover.Tier;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.internal.status.AwaitedNodes;
 import java.time.Duration;
@@ -21,14 +20,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
 /** A group that cannot serve before another node is started: callers and the log name the node. */
+@Simulated
 @Timeout(60)
-@Tag(Tier.SYSTEM)
 class AwaitedNodeTest {
     private final TestCluster cluster = new TestCluster();
 

@@ -1,5 +1,7 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.awaitAll;
+import static dev.handover.replication.InSimulation.newFuture;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,7 +14,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What the callback of a command that was given as a buffer is promised. */
+@Simulated
 @Timeout(60)
 class BufferedSubmitTest {
     private final TestCluster cluster = new TestCluster();
@@ -30,7 +32,7 @@ class BufferedSubmitTest {
     }
 
     private static CompletableFuture<byte[]> submit(ReplicatedLog log, ByteBuffer command) {
-        CompletableFuture<byte[]> future = new CompletableFuture<>();
+        CompletableFuture<byte[]> future = newFuture();
         log.submit(command, (result, failure) -> {
             if (failure == null ? !future.complete(result) : !future.completeExceptionally(failure)) {
                 throw new AssertionError("told twice");
@@ -68,7 +70,7 @@ class BufferedSubmitTest {
 
     @Test
     void shouldTellOfEveryRefusal() throws Exception {
-        CountDownLatch go = new CountDownLatch(1);
+        Latch go = new Latch();
         cluster.settings = builder -> builder.maxPendingCommands(1).maxCommandBytes(1000);
         cluster.machines = () -> new TestCluster.WaitingJournal(go);
         ReplicatedLog log = cluster.startInSync("a").get(0).log();
@@ -77,7 +79,7 @@ class BufferedSubmitTest {
                 .failsWithin(20, TimeUnit.SECONDS)
                 .withThrowableThat()
                 .withCauseInstanceOf(OverloadedException.class);
-        go.countDown();
+        go.open();
         first.get(20, TimeUnit.SECONDS);
         assertThatThrownBy(() -> log.submit(ByteBuffer.allocate(1001), (result, failure) -> {}))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -96,13 +98,12 @@ class BufferedSubmitTest {
         List<Running> nodes = cluster.startInSync("a", "b");
         for (Running node : nodes) { // the leader, and one that forwards
             AtomicInteger left = new AtomicInteger(2000);
-            CompletableFuture<Void> all = CompletableFuture.allOf(inARow(node, left), inARow(node, left));
-            all.get(20, TimeUnit.SECONDS);
+            awaitAll(List.of(inARow(node, left), inARow(node, left)));
         }
     }
 
     private static CompletableFuture<Void> inARow(Running node, AtomicInteger left) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletableFuture<Void> done = newFuture();
         next(node, left, done);
         return done;
     }

@@ -1,5 +1,8 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.newExecutor;
+import static dev.handover.replication.InSimulation.threadName;
+import static dev.handover.replication.InSimulation.threadNames;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
@@ -11,10 +14,7 @@ import dev.handover.Registration;
 import dev.handover.Role;
 import dev.handover.replication.TestCluster.Journal;
 import dev.handover.replication.TestCluster.Running;
-import java.io.ByteArrayInputStream;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,18 +23,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The table of docs/state-machines.md, as far as no other test covers a line of it. */
+@Simulated
 @Timeout(60)
 class CallbackRulesTest {
     private final TestCluster cluster = new TestCluster();
@@ -48,7 +46,7 @@ class CallbackRulesTest {
     }
 
     private void here(String callback) {
-        threads.put(callback, Thread.currentThread().getName());
+        threads.put(callback, threadName());
     }
 
     private final class Watched extends Journal {
@@ -85,18 +83,18 @@ class CallbackRulesTest {
     void shouldCallEachCallbackOnItsThread() throws Exception {
         cluster.machines = Watched::new;
         Running a = cluster.startInSync("a", "b").get(0);
-        CountDownLatch attached = new CountDownLatch(1);
+        Latch attached = new Latch();
         a.log().read(Consistency.LOCAL, () -> {
             here("read");
-            return awaitQuietly(attached);
+            return attached.pass();
         });
         CompletableFuture<Void> stage = a.log().submit(bytes("x")).thenAccept(result -> here("stage"));
         a.log().submit(ByteBuffer.wrap(bytes("x")), (result, failure) -> here("callback"));
-        attached.countDown();
+        attached.open();
         stage.get(20, TimeUnit.SECONDS);
         a.log().query(bytes("x")).get(20, TimeUnit.SECONDS);
         a.log().snapshot().get(20, TimeUnit.SECONDS);
-        ExecutorService eventLoop = Executors.newSingleThreadExecutor(task -> new Thread(task, "event-loop"));
+        ExecutorService eventLoop = newExecutor("event-loop");
         Registration watch = a.log().leadership().listen(leadership -> here("leadership"));
         Registration task = a.log().leadership().runWhileLeading(leading -> here("task"));
         try {
@@ -127,14 +125,6 @@ class CallbackRulesTest {
                 assertThat(threads.get(callback)).as(callback).matches(thread));
     }
 
-    private static boolean awaitQuietly(CountDownLatch latch) {
-        try {
-            return latch.await(20, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
-        }
-    }
-
     @Test
     void shouldStopOnlyTheReplicaWhoseStateMachineThrows() throws Exception {
         Running a = cluster.startInSync("a").get(0);
@@ -155,42 +145,6 @@ class CallbackRulesTest {
             assertThat(log.status().fault()).containsIgnoringCase("of " + machine.getKey());
         }
         assertThat(a.log().submit(bytes("x"))).succeedsWithin(LONG);
-    }
-
-    /** On a real disk, whose files an interrupt would close. */
-    @Test
-    void shouldLoseOnlyASnapshotThatFailsAndKeepOneThatLeavesAnInterrupt(@TempDir Path directory) throws Exception {
-        cluster.onDisk = directory;
-        AtomicInteger taken = new AtomicInteger();
-        cluster.machines = () -> new Journal() {
-            @Override
-            public StateSnapshot snapshot() {
-                int number = taken.getAndIncrement();
-                if (number == 0) {
-                    throw new AssertionError("of snapshot");
-                }
-                return (StateSnapshot.Handle) out -> {
-                    if (number == 1) {
-                        throw new NoClassDefFoundError("of write");
-                    }
-                    out.write(new byte[200_000]);
-                    Thread.currentThread().interrupt();
-                };
-            }
-
-            @Override
-            public void restore(InputStream in) {
-                assertThat(in).isNotInstanceOf(ByteArrayInputStream.class);
-            }
-        };
-        ReplicatedLog log = cluster.startInSync("a").get(0).log();
-        log.submit(bytes("x")).get(20, TimeUnit.SECONDS);
-        assertThat(log.snapshot()).failsWithin(LONG).withThrowableThat().withMessageContaining("of snapshot");
-        assertThat(log.snapshot()).failsWithin(LONG).withThrowableThat().withMessageContaining("of write");
-        for (int i = 0; i < 3; i++) {
-            assertThat(log.snapshot()).succeedsWithin(LONG);
-            assertThat(log.submit(bytes("x"))).succeedsWithin(LONG);
-        }
     }
 
     /** Without waiting, everything may be called everywhere; closing begins there. */
@@ -225,8 +179,7 @@ class CallbackRulesTest {
     }
 
     private static boolean noThreadOf(String node) {
-        return Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().startsWith("handover-" + node + "-"));
+        return threadNames().stream().noneMatch(name -> name.startsWith("handover-" + node + "-"));
     }
 
     private static boolean run(Runnable call) {

@@ -1,5 +1,7 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.newExecutor;
+import static dev.handover.replication.InSimulation.newFuture;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
@@ -9,27 +11,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.Role;
-import dev.handover.Tier;
 import dev.handover.replication.TestCluster.Journal;
 import dev.handover.replication.TestCluster.Running;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Application code that waits for its own node in a callback. */
+@Simulated
 @Timeout(60)
 class CallbacksTest {
     private final TestCluster cluster = new TestCluster();
@@ -50,19 +49,11 @@ class CallbacksTest {
      * attached.
      */
     static <T> CompletableFuture<T> inStage(ReplicatedLog log, Function<byte[], T> stage) {
-        CountDownLatch attached = new CountDownLatch(1);
-        log.read(Consistency.LOCAL, () -> awaitQuietly(attached));
+        Latch attached = new Latch();
+        log.read(Consistency.LOCAL, attached::pass);
         CompletableFuture<T> future = log.submit(bytes("x")).thenApply(stage);
-        attached.countDown();
+        attached.open();
         return future;
-    }
-
-    private static boolean awaitQuietly(CountDownLatch latch) {
-        try {
-            return latch.await(LONG.toSeconds(), TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
-        }
     }
 
     private static void assertNamesTheMistake(String what, CompletableFuture<?> future) {
@@ -160,13 +151,13 @@ class CallbacksTest {
     @Test
     void shouldLetOthersWait() throws Exception {
         ReplicatedLog log = log();
-        ExecutorService executor = Executors.newSingleThreadExecutor();
+        ExecutorService executor = newExecutor("application");
         try {
             assertThat(log.submit(bytes("x"))
                             .thenApplyAsync(r -> text(log.submit(bytes("y")).join()), executor))
                     .succeedsWithin(LONG)
                     .isEqualTo("2");
-            CompletableFuture<String> heard = new CompletableFuture<>();
+            CompletableFuture<String> heard = newFuture();
             log.onStatus(status -> heard.complete(text(log.submit(bytes("z")).join()))); // has a thread of its own
             assertThat(heard).succeedsWithin(LONG);
         } finally {
@@ -187,28 +178,6 @@ class CallbacksTest {
                 }))
                 .as("a look that does not wait")
                 .succeedsWithin(LONG);
-    }
-
-    @Test
-    @Tag(Tier.SYSTEM)
-    void shouldFailAWaitOnTheEventLoopThatGetsTheAnswer() throws Exception {
-        ReplicatedLog log = log();
-        ExecutorService thread = Executors.newSingleThreadExecutor(task -> new Thread(task, "event-loop"));
-        try {
-            EventLoopLog own = log.onEventLoop(thread);
-            for (int i = 0; i < 2; i++) { // also before it has had any answer
-                assertThat(CompletableFuture.supplyAsync(
-                                () -> own.submit(bytes("x")).join(), thread))
-                        .failsWithin(LONG)
-                        .withThrowableThat()
-                        .havingRootCause()
-                        .isInstanceOf(IllegalStateException.class)
-                        .withMessageContaining("event loop");
-            }
-            assertThat(own.submit(bytes("y"))).as("from another thread").succeedsWithin(LONG);
-        } finally {
-            thread.shutdownNow();
-        }
     }
 
     @Test

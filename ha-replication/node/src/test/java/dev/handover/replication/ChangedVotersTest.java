@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.NodeId;
-import dev.handover.Tier;
 import dev.handover.coordination.VoterStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,13 +13,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What docs/voters.md says about starts, losses and changes of voters. */
+@Simulated
 @Timeout(120)
-@Tag(Tier.SYSTEM)
 class ChangedVotersTest extends VotersFixture {
     private ReplicatedLog start(String name, String voters) throws Exception {
         ReplicatedLog log = begin(name, voters);

@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.newFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** R19: the time of a command, after a pause in which the group rested (R21) and its protocol core was not ticked. */
+@Simulated
 @Timeout(60)
 class CommandTimeTest {
     private static final long HOUR = TimeUnit.HOURS.toMillis(1);
@@ -56,7 +58,7 @@ class CommandTimeTest {
         NodeRuntime runtime = node.node().runtime();
         Replica replica = runtime.replica(TestCluster.GROUP);
         Await.until("node " + node.node().id() + " rests", () -> {
-            CompletableFuture<Boolean> ticked = new CompletableFuture<>();
+            CompletableFuture<Boolean> ticked = newFuture();
             runtime.loop().run(() -> ticked.complete(replica.isTicked()));
             return !Await.get(ticked);
         });

@@ -1,24 +1,19 @@
 package dev.handover.replication;
 
 import static dev.handover.replication.TestCluster.GROUP;
-import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.Role;
 import dev.handover.coordination.ConfigurationStore;
-import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.recovery.CommittedPosition;
-import dev.handover.replication.storage.OfflineLog;
 import dev.handover.replication.storage.StorageOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -29,16 +24,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Data directories that are older than what their replica has acknowledged, though all that is in them verifies. */
+@Simulated
 @Timeout(120)
 class CopiedDirectoryTest {
-    @TempDir
-    Path directory;
-
+    private final Path directory = SimulatedTests.directory();
     private final TestCluster cluster = new TestCluster();
 
     @BeforeEach
@@ -53,13 +44,13 @@ class CopiedDirectoryTest {
         cluster.close();
     }
 
-    private static List<Path> below(Path from) throws IOException {
+    static List<Path> below(Path from) throws IOException {
         try (Stream<Path> all = Files.walk(from)) {
             return all.sorted().toList();
         }
     }
 
-    private static void delete(Path from) throws IOException {
+    static void delete(Path from) throws IOException {
         List<Path> all = below(from);
         for (int i = all.size() - 1; i >= 0; i--) {
             Files.delete(all.get(i));
@@ -67,7 +58,7 @@ class CopiedDirectoryTest {
     }
 
     /** Copies what is there when nothing is written; what is written meanwhile is copied again. */
-    private static void copy(Path from, Path to) throws IOException {
+    static void copy(Path from, Path to) throws IOException {
         boolean same = false;
         while (!same) {
             if (Files.exists(to)) {
@@ -103,13 +94,13 @@ class CopiedDirectoryTest {
         }
     }
 
-    private static void submit(Running node, int from, int to) throws Exception {
+    static void submit(Running node, int from, int to) throws Exception {
         for (int i = from; i < to; i++) {
             node.log().submit(bytes("c" + i)).get(20, TimeUnit.SECONDS);
         }
     }
 
-    private String faultOf(String id) throws InterruptedException {
+    static String faultOf(TestCluster cluster, String id) throws InterruptedException {
         Running node = cluster.start(id);
         Await.until("the replica stops itself", () -> node.log().status().role() == Role.FAULTED);
         String fault = String.valueOf(node.log().status().fault());
@@ -137,58 +128,11 @@ class CopiedDirectoryTest {
         delete(directory.resolve("a"));
         copy(directory.resolve("copy"), directory.resolve("a"));
         for (int start = 0; start < 3; start++) {
-            assertThat(faultOf("a"))
+            assertThat(faultOf(cluster, "a"))
                     .as("start " + start)
                     .contains("The data directory was rolled back or copied: ", "Keep the data directory")
                     .contains("Put the original directory back");
         }
-    }
-
-    /** As {@code cp -r} makes it: each file is from another moment. */
-    @Test
-    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a copy is recognised by its inodes")
-    void shouldBlameTheCopyAndNotTheDiskWhenItsFilesDoNotFitTogether() throws Exception {
-        List<Running> both = cluster.startInSync("a", "b");
-        submit(both.get(0), 0, 5);
-        copy(directory.resolve("b"), directory.resolve("copy"));
-        for (int i = 0; i < 20; i++) { // until the log has gone on in another segment
-            both.get(0).log().submit(new byte[100_000]).get(20, TimeUnit.SECONDS);
-        }
-        cluster.running.remove("b").node().close();
-        Path log = directory.resolve("b/g/log");
-        for (Path segment : below(log)) {
-            if (segment.toString().endsWith(".segment")) {
-                Files.copy(
-                        segment,
-                        directory.resolve("copy/g/log").resolve(segment.getFileName()),
-                        StandardCopyOption.REPLACE_EXISTING);
-            }
-        }
-        Files.delete(below(directory.resolve("copy/g/log")).stream()
-                .filter(path -> path.toString().endsWith(".segment"))
-                .findFirst()
-                .orElseThrow()); // and one was deleted before it could be copied
-        delete(directory.resolve("b"));
-        Files.move(directory.resolve("copy"), directory.resolve("b"));
-        assertThatThrownBy(() -> OfflineLog.readDespiteDamage(directory.resolve("b/g")))
-                .hasMessageContaining("It was copied while its node was running");
-        Running b = cluster.start("b");
-        Await.until("the copy is found", () -> !damage(b).isEmpty());
-        assertThat(damage(b))
-                .singleElement()
-                .asString()
-                .contains("this data directory was copied while its node was running", "To copy a data directory, stop")
-                .doesNotContain("disk");
-        b.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
-    }
-
-    private static List<String> damage(Running node) {
-        return node.events().stream()
-                .filter(HaEvent.Storage.class::isInstance)
-                .map(HaEvent.Storage.class::cast)
-                .filter(event -> event.finding() == HaEvent.StorageFinding.LOG_DAMAGED)
-                .map(HaEvent.Storage::detail)
-                .toList();
     }
 
     @Test
@@ -202,7 +146,7 @@ class CopiedDirectoryTest {
         cluster.crash("a");
         rollBack(directory.resolve("a"), directory.resolve("before"));
         for (int start = 0; start < 3; start++) {
-            assertThat(faultOf("a"))
+            assertThat(faultOf(cluster, "a"))
                     .as("start " + start)
                     .contains("it ends at entry " + last + ", and entry " + (last + 5) + " of epoch 1 was committed");
         }
@@ -217,36 +161,7 @@ class CopiedDirectoryTest {
         submit(a, 5, 6); // less than a second after the last note
         cluster.running.remove("a").node().close();
         rollBack(directory.resolve("a"), directory.resolve("before"));
-        assertThat(faultOf("a")).contains("rolled back or copied");
-    }
-
-    @Test
-    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a copy is recognised by its inodes")
-    void shouldNameTheOthersThatAreInSyncAndFollowThemWithoutTheCopy() throws Exception {
-        List<Running> both = cluster.startInSync("a", "b");
-        submit(both.get(0), 0, 5);
-        copy(directory.resolve("b"), directory.resolve("copy"));
-        submit(both.get(0), 5, 10);
-        cluster.store.reachable(false); // so that neither removes the other
-        cluster.crash("a");
-        cluster.crash("b");
-        cluster.store.reachable(true);
-        delete(directory.resolve("b"));
-        copy(directory.resolve("copy"), directory.resolve("b"));
-        assertThat(faultOf("b")).contains("rolled back or copied", "When another node leads the group", "in sync: [a]");
-        cluster.start("a").log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
-        Await.until(
-                "a leads alone",
-                () -> cluster.store.configuration(GROUP).orElseThrow().inSync().size() == 1);
-        Running b = cluster.start("b"); // a copy of a replica that is not in sync lacks nothing that it is asked for
-        b.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
-        assertThat(text(b.log().query(bytes("")).get(20, TimeUnit.SECONDS))).isEqualTo("10");
-        cluster.crash("b");
-        cluster.crash("a");
-        Running again = cluster.start("b");
-        cluster.start("a");
-        again.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
-        assertThat(text(again.log().query(bytes("")).get(20, TimeUnit.SECONDS))).isEqualTo("10");
+        assertThat(faultOf(cluster, "a")).contains("rolled back or copied");
     }
 
     @Test

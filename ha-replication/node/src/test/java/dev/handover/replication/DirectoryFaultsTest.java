@@ -1,6 +1,5 @@
 package dev.handover.replication;
 
-import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
@@ -9,22 +8,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
-import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.Role;
-import dev.handover.Tier;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.StorageFinding;
-import dev.handover.harness.Child;
-import dev.handover.harness.Program;
 import dev.handover.replication.TestCluster.Running;
-import dev.handover.replication.storage.SegmentedLog;
 import dev.handover.replication.storage.StorageOptions;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -32,21 +27,17 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes whose data directory was changed behind their back (R12): what happens, and what an operator sees. */
+@Simulated
 @Timeout(120)
-@Tag(Tier.SYSTEM)
 class DirectoryFaultsTest {
-    private static final StorageOptions STORAGE =
+    static final StorageOptions STORAGE =
             StorageOptions.defaults().withSegmentBytes(1 << 16).withReserveBytes(0);
 
-    @TempDir
-    Path directory;
-
+    private final Path directory = SimulatedTests.directory();
     private final TestCluster cluster = new TestCluster();
 
     @AfterEach
@@ -63,7 +54,7 @@ class DirectoryFaultsTest {
         submit(both.get(0), 100);
     }
 
-    private static void submit(Running at, int count) throws Exception {
+    static void submit(Running at, int count) throws Exception {
         for (int i = 0; i < count; i++) {
             at.log().submit(bytes("x".repeat(2048))).get(20, TimeUnit.SECONDS);
         }
@@ -132,7 +123,10 @@ class DirectoryFaultsTest {
         void to(Path log) throws IOException;
     }
 
-    /** b is harmed while it is away, and a dies: b, alone, must not lead. When a is back, b is rebuilt as another replica. */
+    /**
+     * b is harmed while it is away, and a dies: b, alone, must not lead. When a is back, b is rebuilt as another
+     * replica.
+     */
     private void shouldRebuild(Harm harm, String... message) throws Exception {
         pair();
         ReplicaId before = cluster.running.get("b").log().status().self();
@@ -168,9 +162,9 @@ class DirectoryFaultsTest {
     void shouldRebuildWhoseSegmentWasTruncatedAndNotLetItLeadBefore() throws Exception {
         shouldRebuild(
                 log -> {
-                    try (RandomAccessFile file =
-                            new RandomAccessFile(files(log, ".segment").get(0).toFile(), "rw")) {
-                        file.setLength(8192);
+                    try (FileChannel file =
+                            FileChannel.open(files(log, ".segment").get(0), StandardOpenOption.WRITE)) {
+                        file.truncate(8192);
                     }
                 },
                 ".segment has 8192 bytes and should have ");
@@ -178,7 +172,7 @@ class DirectoryFaultsTest {
 
     @Test
     void shouldRebuildWhoseStateWasDeletedAndNotLetItLeadBefore() throws Exception {
-        shouldRebuild(log -> Files.delete(log.resolve("state")), Path.of("log", "state") + " is missing");
+        shouldRebuild(log -> Files.delete(log.resolve("state")), "log/state is missing");
     }
 
     @Test
@@ -299,49 +293,5 @@ class DirectoryFaultsTest {
         byte[] bytes = Files.readAllBytes(file);
         bytes[bytes.length - 100] ^= 0x10;
         Files.write(file, bytes);
-    }
-
-    @Test
-    void shouldKeepASecondProcessOutAndBeKeptOutByAFirst() throws Exception {
-        pair();
-        try (Child second = start("a")) {
-            assertThat(second.nextLine())
-                    .contains("data directory " + directory.toRealPath().resolve("a/g") + " is in use by process "
-                            + ProcessHandle.current().pid()
-                            + "; stop it, or give this one a data directory of its own");
-            second.awaitExit();
-        }
-        submit(cluster.running.get("a"), 1); // as if nothing had been
-        stop("b");
-        try (Child first = start("b")) {
-            assertThat(first.nextLine()).isEqualTo("open");
-            assertThatThrownBy(() -> cluster.start("b"))
-                    .isInstanceOf(UncheckedIOException.class)
-                    .hasMessageContaining("node b cannot start with this data directory: ")
-                    .hasMessageContaining("is in use by process " + first.pid() + "; stop it");
-        }
-        cluster.start("b").log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
-    }
-
-    private Child start(String node) {
-        return Program.java(Opener.class)
-                .with(directory.resolve(node).resolve("g").toString(), node)
-                .errorsTo(directory.resolve("opener.log"))
-                .start();
-    }
-
-    /** Opens a log and holds it until its input ends, a minute at most; or says why it cannot. */
-    static final class Opener {
-        private Opener() {}
-
-        public static void main(String[] arguments) throws Exception {
-            try (SegmentedLog log = SegmentedLog.open(Path.of(arguments[0]), GROUP, NodeId.of(arguments[1]), STORAGE)) {
-                System.out.println(log.damage().orElse("open"));
-                int end = System.in.read();
-                assertThat(end).isEqualTo(-1);
-            } catch (IOException e) {
-                System.out.println(e.getMessage());
-            }
-        }
     }
 }

@@ -1,5 +1,9 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.letOthersRun;
+import static dev.handover.replication.InSimulation.nanoTime;
+import static dev.handover.replication.InSimulation.since;
+import static dev.handover.replication.InSimulation.sleep;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
@@ -12,7 +16,6 @@ import dev.handover.OverloadedException;
 import dev.handover.ReplicaFaultedException;
 import dev.handover.ReplicaId;
 import dev.handover.Role;
-import dev.handover.Tier;
 import dev.handover.continuity.Clue;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Incident;
@@ -32,21 +35,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Whole nodes on disks that fail, hang or are full (R15): what happens, what an operator sees, and that nothing acknowledged is lost. */
+/**
+ * Whole nodes on disks that fail, hang or are full (R15): what happens, what an operator sees, and that nothing
+ * acknowledged is lost.
+ */
+@Simulated
 @Timeout(120)
-@Tag(Tier.SYSTEM)
 class DiskFaultsTest {
     private static final String EIO = "Input/output error";
     private static final String SEGMENTS = ".segment";
 
-    @TempDir
-    Path directory;
-
+    private final Path directory = SimulatedTests.directory();
     private final TestCluster cluster = new TestCluster();
     private final List<CompletableFuture<byte[]>> answers = new ArrayList<>();
     private final List<String> sent = new ArrayList<>();
@@ -80,6 +82,7 @@ class DiskFaultsTest {
             String command = "c" + sent.size();
             sent.add(command);
             answers.add(at.log().submit(bytes(command)));
+            letOthersRun(i);
         }
     }
 
@@ -133,7 +136,10 @@ class DiskFaultsTest {
                 node.log().status().self() + " leads", () -> node.log().status().role() == Role.LEADER);
     }
 
-    /** The faulted one is restarted when its disk is sound again: its log verifies, and it is the same replica as before. */
+    /**
+     * The faulted one is restarted when its disk is sound again: its log verifies, and it is the same replica as
+     * before.
+     */
     private Running restart(String id) throws Exception {
         ReplicaId before = cluster.running.get(id).log().status().self();
         disk(id).heal();
@@ -295,13 +301,13 @@ class DiskFaultsTest {
         int before = Integer.parseInt(text(a.log().query(bytes("")).get(10, TimeUnit.SECONDS)));
         Await.until(
                 "b's event", () -> !found(both.get(1), StorageFinding.NO_ROOM).isEmpty());
-        for (long begun = System.nanoTime(); System.nanoTime() - begun < 1_500_000_000L; ) { // three failure time-outs
+        for (long begun = nanoTime(); nanoTime() - begun < 1_500_000_000L; ) { // three failure time-outs
+            sleep(Duration.ofMillis(10));
             assertThat(text(a.log().query(bytes("")).get(10, TimeUnit.SECONDS))).isEqualTo(String.valueOf(before));
         }
         assertThat(a.journal().leadership).hasSize(1);
         assertThat(a.log().status().role()).isEqualTo(Role.LEADER);
-        // a busy machine may have kept b silent for 400 ms, after which it is removed and comes back
-        Await.until("b is in sync", () -> inSync(a).size() == 2);
+        assertThat(inSync(a)).hasSize(2);
         Await.until("an incident", () -> !diskFull(a).isEmpty());
         assertThat(diskFull(a)).allMatch(Incident::isOpen);
         assertThat(diskFull(a).get(0).likeliestCause())
@@ -363,10 +369,10 @@ class DiskFaultsTest {
         submit(a, 10);
         allAnswered();
         disk("b").stall(Operation.FORCE);
-        long begun = System.nanoTime();
+        long begun = nanoTime();
         submit(a, 10);
         allAnswered();
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(10));
+        assertThat(since(begun)).as("within the failure timeout").isLessThan(Duration.ofMillis(500));
         assertThat(disk("b").waiting()).isPositive();
         assertThat(inSync(a)).containsExactly(a.log().status().self());
         assertThat(a.log().status().configuration().reason()).contains("b");

@@ -1,12 +1,17 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.awaitAll;
+import static dev.handover.replication.InSimulation.inThread;
+import static dev.handover.replication.InSimulation.newFuture;
+import static dev.handover.replication.InSimulation.now;
+import static dev.handover.replication.InSimulation.parkUntilInterrupted;
+import static dev.handover.replication.InSimulation.sleep;
 import static dev.handover.replication.RecordedProofs.proof;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
-import dev.handover.Tier;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.DrillKind;
 import dev.handover.continuity.DrillOptions;
@@ -18,18 +23,17 @@ import dev.handover.continuity.Proof;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Running;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Drills with groups that run. */
+@Simulated
 @Timeout(300)
 class DrilledGroupTest {
     private final TestCluster cluster = new TestCluster();
@@ -59,30 +63,23 @@ class DrilledGroupTest {
         return running.log().status().role() == dev.handover.Role.LEADER;
     }
 
-    /** With {@code -Ddrills.rounds=100} it takes about two minutes. */
+    /** {@code -Ddrills.rounds} sets the number of drills. */
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldHandOverUnderLoadWithoutAFailedRequest() throws Exception {
         int rounds = Integer.getInteger("drills.rounds", 3);
         cluster.startInSync("a", "b", "c");
-        List<Throwable> failures = new CopyOnWriteArrayList<>();
         AtomicLong answers = new AtomicLong();
-        List<Thread> callers = cluster.running.values().stream()
-                .map(running -> new Thread(() -> {
-                    while (!Thread.currentThread().isInterrupted()) {
-                        try {
-                            running.log().submit(bytes("x")).get(20, TimeUnit.SECONDS);
-                            running.log().query(bytes("")).get(20, TimeUnit.SECONDS);
-                            answers.incrementAndGet();
-                        } catch (InterruptedException e) {
-                            return;
-                        } catch (Exception e) {
-                            failures.add(e);
-                        }
+        AtomicBoolean over = new AtomicBoolean();
+        List<CompletableFuture<Void>> callers = cluster.running.values().stream()
+                .map(running -> inThread("caller", () -> {
+                    while (!over.get()) {
+                        running.log().submit(bytes("x")).get(20, TimeUnit.SECONDS);
+                        running.log().query(bytes("")).get(20, TimeUnit.SECONDS);
+                        answers.incrementAndGet();
+                        sleep(Duration.ofMillis(1));
                     }
                 }))
                 .toList();
-        callers.forEach(Thread::start);
         try {
             for (int round = 0; round < rounds; round++) {
                 Await.until("all know the leader", () -> cluster.running.values().stream()
@@ -91,12 +88,9 @@ class DrilledGroupTest {
                 assertThat(report.outcome()).as("round %d: %s", round, report).isEqualTo(Outcome.PASSED);
             }
         } finally {
-            callers.forEach(Thread::interrupt);
-            for (Thread caller : callers) {
-                caller.join(20_000);
-            }
+            over.set(true);
         }
-        assertThat(failures).isEmpty();
+        awaitAll(callers); // fails if a request has failed
         assertThat(answers).hasPositiveValue();
         HaNode node = leader().node();
         assertThat(proof(node, Failure.HAND_OVER).drill()).isTrue();
@@ -120,14 +114,12 @@ class DrilledGroupTest {
 
     @Test
     void shouldHaveAnotherNodeRecordTheEndOfADrillThatEndsTheProcess() throws Exception {
-        CompletableFuture<Void> exited = new CompletableFuture<>();
+        CompletableFuture<Void> exited = newFuture();
         cluster.settings = builder -> builder.drills(
                         DrillOptions.DEFAULTS.withSettle(Duration.ZERO).withSupervised(true))
                 .exit(() -> {
                     exited.complete(null);
-                    while (!Thread.currentThread().isInterrupted()) { // a process that has ended does no more
-                        java.util.concurrent.locks.LockSupport.park();
-                    }
+                    parkUntilInterrupted(); // a process that has ended does no more
                 });
         List<Running> nodes = cluster.startInSync("a", "b", "c");
         Drills drills = Continuity.of(nodes.get(1).node()).drills();
@@ -163,16 +155,7 @@ class DrilledGroupTest {
         c.node()
                 .events()
                 .publish(new HaEvent.ColourSwitch(
-                        Instant.now(),
-                        c.node().id(),
-                        GROUP,
-                        "shop",
-                        HaEvent.SwitchStep.BAKE,
-                        "blue",
-                        "green",
-                        "green",
-                        1,
-                        ""));
+                        now(), c.node().id(), GROUP, "shop", HaEvent.SwitchStep.BAKE, "blue", "green", "green", 1, ""));
         Await.until("it sees the switch", () -> refusals(drills).contains("blue-green switch of shop is in step"));
         c.node().drain().get(20, TimeUnit.SECONDS);
         Await.until("it drains", () -> refusals(drills).contains("node c drains"));

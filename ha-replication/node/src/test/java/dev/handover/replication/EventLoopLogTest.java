@@ -1,11 +1,14 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.newExecutor;
+import static dev.handover.replication.InSimulation.newFuture;
+import static dev.handover.replication.InSimulation.threadName;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
-import dev.handover.internal.Environment;
+import dev.handover.TestEnvironment;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.internal.calls.Applier;
 import dev.handover.replication.internal.calls.EventLoopPort;
@@ -16,10 +19,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -27,18 +28,19 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@Simulated
 @Timeout(60)
 class EventLoopLogTest {
     private static final int BURST = 200;
 
     private final TestCluster cluster = new TestCluster();
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> new Thread(task, "event-loop"));
+    private final ExecutorService thread = newExecutor("event-loop");
     private final AtomicInteger tasks = new AtomicInteger();
     private final Executor eventLoop = task -> {
         tasks.incrementAndGet();
         thread.execute(task);
     };
-    private final BooleanSupplier there = () -> Thread.currentThread().getName().equals("event-loop");
+    private final BooleanSupplier there = () -> threadName().equals("event-loop");
 
     @AfterEach
     void close() {
@@ -49,7 +51,7 @@ class EventLoopLogTest {
     /** The wake-ups of both directions are what this is for. */
     @Test
     void shouldWakeTheEventLoopOnceForWhatEndsTogether() throws Exception {
-        CountDownLatch go = new CountDownLatch(1);
+        Latch go = new Latch();
         cluster.machines = () -> new TestCluster.WaitingJournal(go);
         ReplicatedLog log = cluster.startInSync("a").get(0).log();
         EventLoopLog own = log.onEventLoop(eventLoop);
@@ -57,24 +59,25 @@ class EventLoopLogTest {
         long before = log.status().commitIndex();
         AtomicInteger answered = new AtomicInteger();
         List<Boolean> onIt = new ArrayList<>(); // of the event loop
-        CompletableFuture<Integer> turn = CompletableFuture.supplyAsync(
-                () -> {
-                    int tasksBefore = tasks.get();
-                    for (int i = 0; i < BURST; i++) {
-                        own.submit(ByteBuffer.wrap(bytes("n" + i)), (result, failure) -> {
-                            onIt.add(there.getAsBoolean() && failure == null);
-                            answered.incrementAndGet();
-                        });
-                    }
-                    return tasks.get() - tasksBefore;
-                },
-                thread);
+        CompletableFuture<Integer> turn = InSimulation.<Integer>newFuture()
+                .completeAsync(
+                        () -> {
+                            int tasksBefore = tasks.get();
+                            for (int i = 0; i < BURST; i++) {
+                                own.submit(ByteBuffer.wrap(bytes("n" + i)), (result, failure) -> {
+                                    onIt.add(there.getAsBoolean() && failure == null);
+                                    answered.incrementAndGet();
+                                });
+                            }
+                            return tasks.get() - tasksBefore;
+                        },
+                        thread);
         assertThat(turn.get(20, TimeUnit.SECONDS))
                 .as("tasks for a turn's commands")
                 .isEqualTo(1);
         Await.until(() -> log.status().toString(), () -> log.status().commitIndex() >= before + BURST);
         int tasksBefore = tasks.get();
-        go.countDown();
+        go.open();
         first.get(20, TimeUnit.SECONDS);
         Await.until(answered::toString, () -> answered.get() == BURST);
         assertThat(tasks.get() - tasksBefore).as("tasks for all answers").isLessThan(BURST / 4);
@@ -84,10 +87,11 @@ class EventLoopLogTest {
     @Test
     void shouldSetOutInPortionsInALongTurn() throws Exception {
         AtomicInteger steps = new AtomicInteger();
-        NodeLoop loop = new NodeLoop(Environment.SYSTEM, "loop", ProtocolOptions.defaults(), group -> null, task -> {
-            steps.incrementAndGet();
-            return true;
-        });
+        NodeLoop loop =
+                new NodeLoop(TestEnvironment.current(), "loop", ProtocolOptions.defaults(), group -> null, task -> {
+                    steps.incrementAndGet();
+                    return true;
+                });
         loop.start();
         try {
             Await.until("the loop's thread", loop::sleeps);
@@ -111,8 +115,8 @@ class EventLoopLogTest {
         List<Running> nodes = cluster.startInSync("a", "b");
         for (Running node : nodes) {
             EventLoopLog own = node.log().onEventLoop(eventLoop);
-            CompletableFuture<Boolean> written = new CompletableFuture<>();
-            CompletableFuture<Boolean> read = new CompletableFuture<>();
+            CompletableFuture<Boolean> written = newFuture();
+            CompletableFuture<Boolean> read = newFuture();
             thread.execute(() -> own.submit(bytes("one")).whenComplete((result, failure) -> {
                 written.complete(there.getAsBoolean() && failure == null);
                 own.read(Consistency.LINEARIZABLE, () -> node.journal().commands.size())
@@ -147,7 +151,7 @@ class EventLoopLogTest {
         for (EventLoopLog own : List.of(log.onEventLoop(eventLoop), new HandingBackLog(log, eventLoop))) {
             thread.shutdown();
             assertThat(text(own.submit(bytes("one")).get(20, TimeUnit.SECONDS))).isNotEmpty();
-            CompletableFuture<byte[]> called = new CompletableFuture<>();
+            CompletableFuture<byte[]> called = newFuture();
             own.submit(ByteBuffer.wrap(bytes("two")), (result, failure) -> called.complete(result));
             assertThat(text(called.get(20, TimeUnit.SECONDS))).isNotEmpty();
             assertThat(own.read(Consistency.LINEARIZABLE, () -> "now").get(20, TimeUnit.SECONDS))

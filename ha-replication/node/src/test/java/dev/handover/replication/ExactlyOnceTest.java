@@ -1,5 +1,8 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.awaitAll;
+import static dev.handover.replication.InSimulation.letOthersRun;
+import static dev.handover.replication.InSimulation.sleep;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
@@ -8,8 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.HandoverException;
 import dev.handover.NodeId;
-import dev.handover.Tier;
 import dev.handover.replication.TestCluster.Running;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -18,14 +21,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What was acknowledged is applied exactly once, whoever dies; and a session keeps its order. */
+@Simulated
 @Timeout(120)
 class ExactlyOnceTest {
     private final TestCluster cluster = new TestCluster();
@@ -40,7 +42,6 @@ class ExactlyOnceTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldApplyOnceWhatClientsOfSurvivorsSubmitWhileLeadersDie() throws Exception {
         cluster.startInSync("a", "b", "c");
         Set<String> acknowledged = ConcurrentHashMap.newKeySet();
@@ -50,16 +51,16 @@ class ExactlyOnceTest {
         for (int round = 0; round < 6; round++) {
             String victim = leader();
             List<CompletableFuture<?>> answers = new ArrayList<>();
-            Semaphore window = new Semaphore(64);
             for (int i = 0; i < 1500; i++) {
                 for (Map.Entry<String, Running> node : cluster.running.entrySet()) {
                     if (node.getKey().equals(victim)) {
                         continue;
                     }
-                    assertThat(window.tryAcquire(20, TimeUnit.SECONDS)).isTrue();
+                    if (answers.size() >= 64) { // at most this number are in progress
+                        answers.get(answers.size() - 64).get(20, TimeUnit.SECONDS);
+                    }
                     String command = "c" + number++;
                     answers.add(node.getValue().log().submit(bytes(command)).handle((result, failure) -> {
-                        window.release();
                         if (failure == null) {
                             acknowledged.add(command);
                         } else if (((HandoverException) failure).retry() == HandoverException.Retry.SAFE) {
@@ -74,7 +75,7 @@ class ExactlyOnceTest {
                     cluster.crash(victim);
                 }
             }
-            CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new)).get(30, TimeUnit.SECONDS);
+            awaitAll(answers);
             cluster.start(victim).log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
         }
         assertThat(maybe).isEmpty();
@@ -100,6 +101,7 @@ class ExactlyOnceTest {
                 String command = "s" + sent.size();
                 sent.add(command);
                 answers.add(session.submit(bytes(command)));
+                letOthersRun(i);
                 if (i == 1000 && !victim.equals("c")) {
                     cluster.crash(victim);
                 }
@@ -132,6 +134,7 @@ class ExactlyOnceTest {
                 String command = "s" + sent.size();
                 sent.add(command);
                 answers.add(session.submit(bytes(command)));
+                letOthersRun(i);
                 if (i == 100) {
                     cluster.network.cut(NodeId.of("a"), NodeId.of("b"));
                     cluster.network.heal();
@@ -144,7 +147,6 @@ class ExactlyOnceTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldOpenAnotherSessionWhenTheOwnHasExpiredInLogTime() throws Exception {
         List<Long> timestamps = Collections.synchronizedList(new ArrayList<>());
         cluster.machines = () -> new TestCluster.Journal() {
@@ -154,8 +156,8 @@ class ExactlyOnceTest {
                 return super.apply(command);
             }
         };
-        cluster.settings = builder -> builder.commandTimeout(java.time.Duration.ofMillis(500))
-                .sessionTimeout(java.time.Duration.ofSeconds(2));
+        cluster.settings =
+                builder -> builder.commandTimeout(Duration.ofMillis(500)).sessionTimeout(Duration.ofSeconds(2));
         List<Running> nodes = cluster.startInSync("a", "b");
         Session session = nodes.get(1).log().openSession().get(10, TimeUnit.SECONDS);
         assertThat(text(session.submit(bytes("first")).get(10, TimeUnit.SECONDS)))
@@ -165,6 +167,7 @@ class ExactlyOnceTest {
         while (timestamps.get(timestamps.size() - 1) < end) {
             nodes.get(0).log().submit(bytes("other")).get(10, TimeUnit.SECONDS);
             count++;
+            sleep(Duration.ofMillis(100));
         }
         assertThat(text(session.submit(bytes("second")).get(10, TimeUnit.SECONDS)))
                 .isEqualTo(String.valueOf(count + 1));

@@ -1,5 +1,8 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.now;
+import static dev.handover.replication.InSimulation.sleep;
+import static dev.handover.replication.InSimulation.threadName;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,13 +13,12 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.handover.Await;
 import dev.handover.Registration;
-import dev.handover.Tier;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Journal;
 import dev.handover.replication.TestCluster.Running;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -25,12 +27,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
@@ -39,6 +39,7 @@ import org.slf4j.LoggerFactory;
  * Callbacks that throw errors, leave an interrupt, or take long: whatever one of them does, the others go on, on the
  * same threads.
  */
+@Simulated
 @Timeout(60)
 class FailingCallbacksTest {
     private final TestCluster cluster = new TestCluster();
@@ -71,7 +72,7 @@ class FailingCallbacksTest {
         cluster.machines = () -> new Journal() {
             @Override
             public byte[] apply(Command command) {
-                threads.add(Thread.currentThread().getName());
+                threads.add(threadName());
                 assertThat(Thread.currentThread().isInterrupted()).isFalse();
                 return super.apply(command);
             }
@@ -88,8 +89,7 @@ class FailingCallbacksTest {
     private void assertGoesOn(Running node) {
         for (int i = 0; i < 5; i++) {
             assertThat(node.log().submit(bytes("x"))).succeedsWithin(LONG);
-            assertThat(node.log().read(Consistency.LINEARIZABLE, () -> Thread.currentThread()
-                            .getName()))
+            assertThat(node.log().read(Consistency.LINEARIZABLE, () -> threadName()))
                     .succeedsWithin(LONG)
                     .satisfies(threads::add);
         }
@@ -126,14 +126,14 @@ class FailingCallbacksTest {
         for (Throwable failure : failures()) {
             for (EventLoopLog log :
                     List.of(node.log().onEventLoop(Runnable::run), new HandingBackLog(node.log(), Runnable::run))) {
-                CountDownLatch called = new CountDownLatch(2);
+                AtomicInteger calls = new AtomicInteger();
                 CommandCallback callback = (result, none) -> {
-                    called.countDown();
+                    calls.incrementAndGet();
                     FailingCallbacksTest.<RuntimeException>raise(failure);
                 };
                 log.submit(ByteBuffer.wrap(bytes("x")), callback);
                 node.log().submit(ByteBuffer.wrap(bytes("x")), callback);
-                assertThat(called.await(20, TimeUnit.SECONDS)).isTrue();
+                Await.until("both callbacks are called", () -> calls.get() == 2);
             }
         }
         assertGoesOn(node);
@@ -158,20 +158,14 @@ class FailingCallbacksTest {
             Thread.currentThread().interrupt();
             return before;
         };
-        CountDownLatch posted = new CountDownLatch(1);
-        node.log().read(Consistency.LOCAL, () -> {
-            try {
-                return posted.await(20, TimeUnit.SECONDS);
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
-        });
+        Latch posted = new Latch();
+        node.log().read(Consistency.LOCAL, posted::pass);
         List<CompletableFuture<Boolean>> found = new ArrayList<>(); // they all run in one batch
         for (int i = 0; i < 10; i++) {
             found.add(node.log().read(Consistency.LOCAL, interrupts));
             found.add(node.log().submit(bytes("x")).thenApply(result -> interrupts.get()));
         }
-        posted.countDown();
+        posted.open();
         for (CompletableFuture<Boolean> one : found) {
             assertThat(one).succeedsWithin(LONG).isEqualTo(false);
         }
@@ -207,48 +201,38 @@ class FailingCallbacksTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldLogACallbackThatTakesLongOnceWithItsStack() throws Exception {
         Running node = node();
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
         Logger logger = (Logger) LoggerFactory.getLogger("dev.handover");
         logger.addAppender(lines);
-        CountDownLatch go = new CountDownLatch(1);
+        Latch go = new Latch();
         try {
             node.log().read(Consistency.LOCAL, () -> standStillInARead(go));
             node.node().events().subscribe(event -> standStillInAListener(go));
             node.node()
                     .events()
-                    .publish(new HaEvent.ReplicaFaulted(
-                            Instant.now(), node.node().id(), TestCluster.GROUP, "of the test"));
+                    .publish(new HaEvent.ReplicaFaulted(now(), node.node().id(), TestCluster.GROUP, "of the test"));
             Await.until(
                     "both are logged",
                     () -> warnings(lines, "standStillInARead") == 1 && warnings(lines, "standStillInAListener") == 1);
-            Thread.sleep(1500); // a second warning would come after 100 ms
+            sleep(Duration.ofMillis(1500)); // a second warning would come after 100 ms
             assertThat(warnings(lines, "standStillInARead")).isOne();
             assertThat(warnings(lines, "standStillInAListener")).isOne();
         } finally {
-            go.countDown();
+            go.open();
             logger.detachAppender(lines);
         }
         assertGoesOn(node);
     }
 
-    private static boolean standStillInARead(CountDownLatch go) {
-        return awaitQuietly(go);
+    private static boolean standStillInARead(Latch go) {
+        return go.pass();
     }
 
-    private static void standStillInAListener(CountDownLatch go) {
-        awaitQuietly(go);
-    }
-
-    private static boolean awaitQuietly(CountDownLatch latch) {
-        try {
-            return latch.await(30, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
-        }
+    private static void standStillInAListener(Latch go) {
+        go.pass();
     }
 
     private static long warnings(ListAppender<ILoggingEvent> lines, String method) {

@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.sleep;
 import static dev.handover.replication.RecordedProofs.awaitProof;
 import static dev.handover.replication.RecordedProofs.proof;
 import static dev.handover.replication.TestCluster.GROUP;
@@ -11,7 +12,6 @@ import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.Repetitions;
-import dev.handover.Tier;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Failure;
 import dev.handover.continuity.Proof;
@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each failover is recorded once, with what was observed and measured, whoever dies meanwhile. */
-@Tag(Tier.SYSTEM)
+@Simulated
 class FailoverRecordsTest {
     private static final Pattern RECORD =
             Pattern.compile("\"from\":\"(\\w+)\",\"to\":(?:\"(\\w+)\"|null),\"epoch\":(\\d+)");
@@ -57,7 +57,7 @@ class FailoverRecordsTest {
         nodes.get(0).log().transferTo(NodeId.of("b")).get(20, TimeUnit.SECONDS);
         Proof handOver = awaitProof(c, Failure.HAND_OVER);
         assertThat(handOver.state()).isEqualTo(Proof.State.MEASURED);
-        assertThat(handOver.recovery()).isBetween(Duration.ZERO, Duration.ofSeconds(20));
+        assertThat(handOver.recovery()).isBetween(Duration.ZERO, Duration.ofMillis(10));
         assertThat(handOver.lostEntries()).isZero();
         assertThat(handOver.group()).isEqualTo(GROUP);
         assertThat(proof(c, Failure.KILLED).state()).isEqualTo(Proof.State.UNPROVEN);
@@ -65,6 +65,7 @@ class FailoverRecordsTest {
         cluster.crash("b");
         Proof killed = awaitProof(c, Failure.KILLED);
         assertThat(killed.state()).isEqualTo(Proof.State.MEASURED);
+        assertThat(killed.recovery()).as("no timeout is waited for").isLessThan(Duration.ofMillis(100));
         assertThat(killed.lostEntries()).isZero();
         assertThat(killed.measured()).matches("[0-9]+ ms, 0 lost");
         assertThat(records(c)).isEqualTo(2);
@@ -80,7 +81,7 @@ class FailoverRecordsTest {
 
         Proof silent = awaitProof(nodes.get(1).node(), Failure.SILENT);
 
-        assertThat(silent.recovery()).isGreaterThanOrEqualTo(Duration.ofMillis(500));
+        assertThat(silent.recovery()).isBetween(Duration.ofMillis(500), Duration.ofMillis(600));
         assertThat(silent.lostEntries()).isZero();
     }
 
@@ -112,7 +113,7 @@ class FailoverRecordsTest {
         a.log().transferTo(NodeId.of("b")).get(20, TimeUnit.SECONDS);
         cluster.store.reachable(false);
         assertThat(records(b.node())).isZero();
-        Thread.sleep(700); // longer than the delay before a record is written
+        sleep(Duration.ofMillis(700)); // longer than the delay before a record is written
         cluster.store.reachable(true);
 
         awaitProof(b.node(), Failure.HAND_OVER);
@@ -138,7 +139,7 @@ class FailoverRecordsTest {
         cluster.startInSync(names.toArray(String[]::new));
         for (int round = 0; round < rounds; round++) {
             String leader = awaitLeader(null);
-            Thread.sleep(random.nextInt(3) == 0 ? random.nextInt(1200) : random.nextInt(60));
+            sleep(Duration.ofMillis(random.nextInt(3) == 0 ? random.nextInt(1200) : random.nextInt(60)));
             cluster.crash(leader);
             awaitLeader(leader);
             if (random.nextInt(5) == 0) {

@@ -7,19 +7,17 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.handover.Await;
-import dev.handover.Tier;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
 /** A healthy first start does not warn of voters or copies that are yet to come. */
-@Tag(Tier.SYSTEM)
+@Simulated
 @Timeout(120)
 class FirstStartTest extends VotersFixture {
     private static final Logger LOG = (Logger) LoggerFactory.getLogger("dev.handover.replication");

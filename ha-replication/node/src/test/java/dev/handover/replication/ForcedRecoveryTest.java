@@ -12,19 +12,21 @@ import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
+import dev.handover.TestEnvironment;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
+import dev.handover.internal.Environment;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.replication.recovery.ForcedRecovery;
 import dev.handover.replication.recovery.GroupRemoval;
 import dev.handover.replication.recovery.RecoveryRefusedException;
+import dev.handover.replication.recovery.internal.PortProbe;
 import dev.handover.replication.storage.OfflineLog;
 import dev.handover.replication.storage.SegmentedLog;
 import dev.handover.replication.storage.StorageOptions;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -42,17 +44,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** R13: the operator's last resort, and when it is refused. */
+@Simulated
 @Timeout(90)
 class ForcedRecoveryTest {
     private static final StorageOptions SMALL =
             StorageOptions.defaults().withSegmentBytes(1 << 20).withReserveBytes(0);
 
-    @TempDir
-    Path directory;
-
+    private final Path directory = SimulatedTests.directory();
     private final TestCluster cluster = new TestCluster();
 
     @BeforeEach
@@ -149,7 +149,7 @@ class ForcedRecoveryTest {
     void shouldNotAdviseAnEmptyDirectoryWhereNoOtherReplicaFillsIt() throws Exception {
         cluster.startInSync("a");
         cluster.crash("a");
-        InMemoryConfigurationStore others = new InMemoryConfigurationStore();
+        InMemoryConfigurationStore others = new InMemoryConfigurationStore(TestEnvironment.current());
         try (ConfigurationStore store = others.connect()) {
             ReplicaId another = new ReplicaId(NodeId.of("a"), new java.util.UUID(5, 5));
             Configuration onlyOfThisNode = new Configuration(
@@ -166,7 +166,7 @@ class ForcedRecoveryTest {
     void shouldMakeTheConfigurationAnewWhenTheStoreWasLost() throws Exception {
         cluster.startInSync("a").get(0).log().submit(bytes("x")).get(20, TimeUnit.SECONDS);
         cluster.crash("a");
-        InMemoryConfigurationStore wiped = new InMemoryConfigurationStore();
+        InMemoryConfigurationStore wiped = new InMemoryConfigurationStore(TestEnvironment.current());
         try (ConfigurationStore store = wiped.connect()) {
             assertRefused(() -> plan(store, "a", false), "knows no group g", "--store-was-lost");
             try (ForcedRecovery recovery = plan(store, "a", true)) {
@@ -254,6 +254,7 @@ class ForcedRecoveryTest {
 
     @Test
     void shouldRefuseWhileSomebodyListensWhereAnotherNodeWas() throws Exception {
+        probeRealPorts();
         allAreLostButC();
         try (ConfigurationStore store = cluster.store.connect();
                 ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -272,6 +273,7 @@ class ForcedRecoveryTest {
     /** A voter, which has no data of the group, runs where one of its nodes was. */
     @Test
     void shouldAcceptANodeWithoutTheGroupThatIsAnnouncedThere() throws Exception {
+        probeRealPorts();
         allAreLostButC();
         try (ConfigurationStore store = cluster.store.connect();
                 ServerSocket voter = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -317,7 +319,7 @@ class ForcedRecoveryTest {
         try (ConfigurationStore store = cluster.store.connect()) {
             assertRefused(() -> plan(store, "x", false), "nothing to recover");
         }
-        InMemoryConfigurationStore others = new InMemoryConfigurationStore();
+        InMemoryConfigurationStore others = new InMemoryConfigurationStore(TestEnvironment.current());
         try (ConfigurationStore store = others.connect()) {
             try (SegmentedLog log = SegmentedLog.open(of("y"), GROUP, NodeId.of("y"), SMALL)) {
                 log.saveState(new java.util.UUID(1, 2), 1);
@@ -341,13 +343,9 @@ class ForcedRecoveryTest {
         }
         cluster.crash("a");
         Path segment = of("a").resolve("log/0000000000000000.segment");
-        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
-            file.seek(4096 + 200);
-            int one = file.read();
-            file.seek(4096 + 200);
-            file.write(one ^ 1);
-        }
         byte[] before = Files.readAllBytes(segment);
+        before[4096 + 200] ^= 1;
+        Files.write(segment, before);
         try (OfflineLog readable = OfflineLog.readDespiteDamage(of("a"))) {
             assertThat(readable.damage())
                     .contains("is damaged", segment.getFileName().toString());
@@ -372,7 +370,7 @@ class ForcedRecoveryTest {
 
     @Test
     void shouldRecoverALogThatBeginsBehindASnapshot() throws Exception {
-        InMemoryConfigurationStore others = new InMemoryConfigurationStore();
+        InMemoryConfigurationStore others = new InMemoryConfigurationStore(TestEnvironment.current());
         try (ConfigurationStore store = others.connect()) {
             logOfThreeLargeEntries(3, true);
             Configuration made;
@@ -393,7 +391,7 @@ class ForcedRecoveryTest {
 
     @Test
     void shouldRefuseBeforeAnythingIsChangedWhenASnapshotIsAheadOfTheLog() throws Exception {
-        InMemoryConfigurationStore others = new InMemoryConfigurationStore();
+        InMemoryConfigurationStore others = new InMemoryConfigurationStore(TestEnvironment.current());
         try (ConfigurationStore store = others.connect()) {
             logOfThreeLargeEntries(7, false);
             assertRefused(() -> plan(store, "y", true), "snapshot at index 7", "start this node once");
@@ -426,6 +424,11 @@ class ForcedRecoveryTest {
                 log.compact(snapshotIndex);
             }
         }
+    }
+
+    /** Without this, every address of a simulation refuses connections. */
+    private static void probeRealPorts() {
+        TestEnvironment.current().shared(PortProbe.class, process -> PortProbe.of(Environment.SYSTEM));
     }
 
     private void allAreLostButC() throws Exception {
@@ -466,6 +469,7 @@ class ForcedRecoveryTest {
 
     @Test
     void shouldRefuseWhileAProcessListensAtAnAddressThatIsNotResolvedYet() throws Exception {
+        probeRealPorts();
         allAreLostButC();
         try (ConfigurationStore store = cluster.store.connect();
                 ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

@@ -1,5 +1,8 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.nanoTime;
+import static dev.handover.replication.InSimulation.sleep;
+import static dev.handover.replication.InSimulation.threadNames;
 import static dev.handover.replication.TestCluster.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +10,6 @@ import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.Role;
-import dev.handover.Tier;
 import dev.handover.leadership.Leadership;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.protocol.Message;
@@ -16,16 +18,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Simulated
 @Timeout(120)
 class GroupLeadershipTest {
     private static final Duration FAILURE = Duration.ofSeconds(2);
@@ -67,7 +68,7 @@ class GroupLeadershipTest {
         registrations.add(node.log().leadership().runWhileLeading(leading -> {
             course.add(name + " begins");
             try {
-                new CountDownLatch(1).await();
+                new Latch().await();
             } finally {
                 course.add(name + " ends");
             }
@@ -76,7 +77,6 @@ class GroupLeadershipTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 1000})
-    @Tag(Tier.SYSTEM)
     void shouldNotBeValidOnALeaderThatNobodyConfirmsThoughItHasHeardOfNoOther(long leaseMillis) throws Exception {
         List<Running> nodes = start(leaseMillis);
         Leadership.Leading first = leading(nodes.get(0));
@@ -85,11 +85,12 @@ class GroupLeadershipTest {
                 .isEqualTo(new Leadership.Following(
                         "a", nodes.get(1).log().status().epoch()));
         cutOffTheFirst();
-        long cutNanos = System.nanoTime();
+        long cutNanos = nanoTime();
         boolean valid;
         long askedNanos;
         do { // what it was granted runs out, and nothing is granted any more
-            askedNanos = System.nanoTime();
+            sleep(Duration.ofMillis(1));
+            askedNanos = nanoTime();
             valid = first.isValid();
         } while (valid && askedNanos - cutNanos <= TimeUnit.MILLISECONDS.toNanos(leaseMillis));
         assertThat(valid).isFalse();
@@ -124,7 +125,6 @@ class GroupLeadershipTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldInterruptTheTaskOfACutOffLeaderBeforeTheNextOneBegins() throws Exception {
         List<Running> nodes = start(0);
         nodes.forEach(this::work);
@@ -136,7 +136,6 @@ class GroupLeadershipTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldConfirmWithoutBlockingAlsoInACallback() throws Exception {
         List<Running> nodes = start(0);
         Running a = nodes.get(0);
@@ -188,7 +187,7 @@ class GroupLeadershipTest {
         Await.until("told the end", () -> !(told.get(told.size() - 1) instanceof Leadership.Leading));
         registration.close();
         registration.close();
-        Await.until("no thread is left", () -> Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().equals("handover-g-leadership")));
+        Await.until("no thread is left", () -> threadNames().stream()
+                .noneMatch(name -> name.equals("handover-g-leadership")));
     }
 }

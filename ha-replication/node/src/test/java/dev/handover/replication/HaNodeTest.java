@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@Simulated
 @Timeout(60)
 class HaNodeTest {
     private final TestCluster cluster = new TestCluster();

@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.threadNames;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
@@ -11,7 +12,6 @@ import dev.handover.HandoverException;
 import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
 import dev.handover.OutcomeUnknownException;
-import dev.handover.Tier;
 import dev.handover.replication.TestCluster.Journal;
 import dev.handover.replication.TestCluster.Running;
 import java.time.Duration;
@@ -20,38 +20,33 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The thread that runs state machines and callbacks stands still, in application code. */
+@Simulated
 @Timeout(120)
-@Tag(Tier.SYSTEM)
 class HeldUpTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final TestCluster cluster = new TestCluster();
-    private final CountDownLatch go = new CountDownLatch(1);
-    private final CountDownLatch blocks = new CountDownLatch(1);
+    private final Latch go = new Latch();
+    private final Latch blocks = new Latch();
 
     @AfterEach
     void close() {
-        go.countDown();
+        go.open();
         cluster.close();
     }
 
     private void block() {
-        blocks.countDown();
-        boolean went = false;
-        while (!went) {
-            try {
-                went = go.await(100, TimeUnit.SECONDS);
-            } catch (InterruptedException e) {
-                return; // by the node that is closed
-            }
+        blocks.open();
+        try {
+            go.await();
+        } catch (InterruptedException e) {
+            return; // by the node that is closed
         }
     }
 
@@ -80,7 +75,7 @@ class HeldUpTest {
         LogPosition after = session.position();
         EventLoopLog eventLoop = log.onEventLoop(Runnable::run);
         CompletableFuture<byte[]> blocked = log.submit(bytes("block"));
-        assertThat(blocks.await(20, TimeUnit.SECONDS)).isTrue();
+        blocks.pass();
         Map<String, CompletableFuture<?>> all = new LinkedHashMap<>();
         all.put("blocked", blocked);
         all.put("submit", log.submit(bytes("x")));
@@ -105,7 +100,7 @@ class HeldUpTest {
                     .havingRootCause()
                     .isInstanceOf(HandoverException.class);
         }
-        go.countDown();
+        go.open();
         Await.until(
                 "it goes on", () -> log.status().commitIndex() == log.status().appliedIndex());
         assertThat(log.submit(bytes("y"))).succeedsWithin(LONG);
@@ -135,17 +130,17 @@ class HeldUpTest {
         // Commands wait until their session is open, and two sessions may be opened in different batches.
         a.log().submit(bytes("opens a session")).get(20, TimeUnit.SECONDS);
         eventLoop.submit(bytes("opens another session")).get(20, TimeUnit.SECONDS);
-        CountDownLatch attached = holdEventLoop(a); // so that all commands are committed, and applied, together
+        Latch attached = holdEventLoop(a); // so that all commands are committed, and applied, together
         List<CompletableFuture<byte[]>> together = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             together.add(a.log().submit(bytes("c" + i)));
         }
         together.add(eventLoop.submit(bytes("e")));
         together.get(3).thenRun(this::block);
-        attached.countDown();
+        attached.open();
 
         // A thread that waits in get() may run the future's callbacks, so this one polls.
-        assertThat(blocks.await(20, TimeUnit.SECONDS)).isTrue();
+        blocks.pass();
         assertThat(a.journal().commands).as("applied before the callback").hasSize(2 + together.size());
         Await.until("all have a result", () -> together.stream().allMatch(CompletableFuture::isDone));
         assertThat(together).noneMatch(CompletableFuture::isCompletedExceptionally);
@@ -156,10 +151,10 @@ class HeldUpTest {
     void shouldTimeOutACommandThatIsCommittedWhileACallbackBlocksAndApplyItLater() throws Exception {
         cluster.settings = builder -> builder.commandTimeout(Duration.ofSeconds(3));
         Running a = cluster.startInSync("a").get(0);
-        CountDownLatch attached = holdEventLoop(a);
+        Latch attached = holdEventLoop(a);
         a.log().submit(bytes("first")).thenRun(this::block);
-        attached.countDown();
-        assertThat(blocks.await(20, TimeUnit.SECONDS)).isTrue();
+        attached.open();
+        blocks.pass();
 
         assertThat(a.log().submit(bytes("later")))
                 .failsWithin(LONG)
@@ -168,29 +163,21 @@ class HeldUpTest {
                 .isInstanceOf(OutcomeUnknownException.class);
         assertThat(a.journal().commands).containsExactly("first");
 
-        go.countDown();
+        go.open();
         assertThat(a.log().submit(bytes("last"))).succeedsWithin(LONG);
         assertThat(a.journal().commands).containsExactly("first", "later", "last");
     }
 
     /** Returns when the event loop is held. It takes all later tasks at once when the latch is opened. */
-    private static CountDownLatch holdEventLoop(Running node) {
-        CountDownLatch held = new CountDownLatch(1);
-        CountDownLatch released = new CountDownLatch(1);
+    private static Latch holdEventLoop(Running node) {
+        Latch held = new Latch();
+        Latch released = new Latch();
         node.node().runtime().loop().run(() -> {
-            held.countDown();
-            hold(released);
+            held.open();
+            released.pass();
         });
-        hold(held);
+        held.pass();
         return released;
-    }
-
-    private static void hold(CountDownLatch latch) {
-        try {
-            assertThat(latch.await(20, TimeUnit.SECONDS)).isTrue();
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
-        }
     }
 
     /** The follower's own applier is not needed for an answer of the leader. */
@@ -224,7 +211,7 @@ class HeldUpTest {
         Running a = cluster.startInSync("a").get(0);
         a.log().submit(bytes("x")).get(20, TimeUnit.SECONDS);
         CompletableFuture<Long> snapshot = a.log().snapshot();
-        assertThat(blocks.await(20, TimeUnit.SECONDS)).isTrue();
+        blocks.pass();
         a.node().close();
         assertThat(snapshot).isCompletedExceptionally();
     }
@@ -265,12 +252,12 @@ class HeldUpTest {
     void shouldCloseWhileACallbackBlocks() throws Exception {
         ReplicatedLog log = logThatBlocks();
         CompletableFuture<byte[]> blocked = log.submit(bytes("block"));
-        assertThat(blocks.await(20, TimeUnit.SECONDS)).isTrue();
+        blocks.pass();
         CompletableFuture<Integer> read = log.read(Consistency.LOCAL, () -> 1);
         CompletableFuture<Long> snapshot = log.snapshot();
         cluster.running.get("a").node().close();
         assertThat(List.of(blocked, read, snapshot)).allMatch(CompletableFuture::isCompletedExceptionally);
-        Await.until("no thread is left", () -> Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().startsWith("handover-a-")));
+        Await.until(
+                "no thread is left", () -> threadNames().stream().noneMatch(name -> name.startsWith("handover-a-")));
     }
 }

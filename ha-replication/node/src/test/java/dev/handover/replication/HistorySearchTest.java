@@ -6,32 +6,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.Tier;
+import dev.handover.TestEnvironment;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store such as ZooKeeper has lost its data, and a node that still serves has announced itself again. */
+@Simulated
 @Timeout(120)
-@Tag(Tier.SYSTEM)
 class HistorySearchTest {
     private static final GroupId GROUP = GroupId.of("orders");
     private static final Duration LONG = Duration.ofSeconds(30);
 
-    @TempDir
-    Path data;
-
-    private final InMemoryConfigurationStore before = new InMemoryConfigurationStore();
-    private final InMemoryConfigurationStore wiped = new InMemoryConfigurationStore();
-    private final InMemoryNetwork network = new InMemoryNetwork();
+    private final Path data = SimulatedTests.directory();
+    private final InMemoryConfigurationStore before = new InMemoryConfigurationStore(TestEnvironment.current());
+    private final InMemoryConfigurationStore wiped = new InMemoryConfigurationStore(TestEnvironment.current());
+    private final InMemoryNetwork network = new InMemoryNetwork(TestEnvironment.current());
 
     @AfterEach
     void close() {

@@ -1,30 +1,31 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.newFuture;
+import static dev.handover.replication.InSimulation.threadName;
+import static dev.handover.replication.InSimulation.threadNames;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.Role;
-import dev.handover.Tier;
 import dev.handover.leadership.Leadership;
 import dev.handover.replication.TestCluster.Running;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Leader tasks and listeners whose registrations stay open when the node is closed. */
+@Simulated
 @Timeout(120)
 class LeaderWorkTest {
     private final TestCluster cluster = new TestCluster();
-    private final CompletableFuture<Thread> thread = new CompletableFuture<>();
+    private final CompletableFuture<String> thread = newFuture();
 
     @BeforeEach
     void neverSuspect() {
@@ -44,8 +45,8 @@ class LeaderWorkTest {
     }
 
     private void awaitEndOfThread() throws Exception {
-        Thread ending = Await.get(thread);
-        Await.until(ending.getName() + " has ended", () -> !ending.isAlive());
+        String ending = Await.get(thread);
+        Await.until(ending + " has ended", () -> !threadNames().contains(ending));
     }
 
     @ParameterizedTest
@@ -54,13 +55,13 @@ class LeaderWorkTest {
         Running a = cluster.startInSync("a", "b").get(0);
         Await.until("a serves", () -> a.log().status().role() == Role.LEADER);
         long epoch = a.log().status().epoch();
-        CompletableFuture<String> last = new CompletableFuture<>();
+        CompletableFuture<String> last = newFuture();
         a.log().leadership().runWhileLeading(leading -> {
             try {
                 if (leading.epoch() >= epoch) {
-                    thread.complete(Thread.currentThread());
+                    thread.complete(threadName());
                 }
-                new CountDownLatch(1).await();
+                new Latch().await();
             } catch (InterruptedException e) {
                 String answer = TestCluster.text(Await.get(a.log().submit(new byte[1])));
                 last.complete(answer + " " + a.log().status().role() + " " + leading.isValid());
@@ -83,20 +84,19 @@ class LeaderWorkTest {
         HaNode node = cluster.startInSync("a").get(0).node();
         node.leadership("g").runWhileLeading(leading -> {
             node.close();
-            thread.complete(Thread.currentThread());
+            thread.complete(threadName());
         });
 
         awaitEndOfThread();
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldCloseAlthoughATaskIgnoresItsInterrupt() throws Exception {
         settle(Duration.ofMillis(200));
         HaNode node = cluster.startInSync("a").get(0).node();
-        CompletableFuture<Void> released = new CompletableFuture<>();
+        CompletableFuture<Void> released = newFuture();
         node.leadership("g").runWhileLeading(leading -> {
-            thread.complete(Thread.currentThread());
+            thread.complete(threadName());
             released.join();
         });
         Await.get(thread);
@@ -115,7 +115,7 @@ class LeaderWorkTest {
         leadership.listen(now -> {
             seen.add(now);
             if (now instanceof Leadership.Leading) {
-                thread.complete(Thread.currentThread());
+                thread.complete(threadName());
             }
         });
         Await.get(thread);

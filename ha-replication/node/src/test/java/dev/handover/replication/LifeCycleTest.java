@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.threadNames;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
@@ -13,7 +14,6 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.ReplicaClosedException;
 import dev.handover.Role;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.event.HaEvent;
@@ -23,7 +23,6 @@ import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.internal.node.NodeShutdown;
 import dev.handover.replication.internal.node.Peers;
 import dev.handover.replication.transport.Transport;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -39,6 +38,7 @@ import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
 /** Starting, joining, watching, leaving, closing. */
+@Simulated
 @Timeout(60)
 class LifeCycleTest {
     private final TestCluster cluster = new TestCluster();
@@ -49,22 +49,9 @@ class LifeCycleTest {
     }
 
     private static List<String> threadsOf(String node) {
-        return Thread.getAllStackTraces().keySet().stream()
-                .filter(Thread::isAlive)
-                .map(Thread::getName)
+        return threadNames().stream()
                 .filter(name -> name.startsWith("handover-" + node + "-") || name.equals("in-memory-transport-" + node))
                 .toList();
-    }
-
-    @Test
-    void shouldLeaveNoThread() throws Exception {
-        Running a = cluster.startInSync("threads").get(0);
-        a.log().submit(bytes("x")).get(10, TimeUnit.SECONDS);
-        assertThat(threadsOf("threads")).hasSizeBetween(6, 8);
-        a.node().close();
-        a.node().close();
-        Await.until("no thread left", () -> threadsOf("threads").isEmpty());
-        assertThatThrownBy(() -> a.node().join(GROUP, new Journal())).isInstanceOf(ReplicaClosedException.class);
     }
 
     @Test
@@ -74,22 +61,6 @@ class LifeCycleTest {
         assertThat(a.log().status().role()).isEqualTo(Role.RECOVERING);
         a.node().close();
         Await.until("no thread left", () -> threadsOf("recovering").isEmpty());
-    }
-
-    @Test
-    void shouldHandOverWhenItIsClosedOnAnInterruptedThread() throws Exception {
-        List<Running> both = cluster.startInSync("a", "b");
-        Running b = both.get(1);
-        for (int i = 0; i < 50; i++) {
-            both.get(0).log().submit(bytes("x")).get(10, TimeUnit.SECONDS);
-        }
-        Thread.currentThread().interrupt();
-        both.get(0).node().close();
-        assertThat(Thread.interrupted()).as("the flag is kept").isTrue();
-        assertThat(threadsOf("a")).as("it was closed on return").isEmpty();
-        b.log().awaitLeader(LONG).get(20, TimeUnit.SECONDS);
-        assertThat(b.log().status().configuration().reason()).as("in order").doesNotContain("take-over");
-        assertThat(text(b.log().submit(bytes("y")).get(10, TimeUnit.SECONDS))).isEqualTo("51");
     }
 
     @Test
@@ -315,7 +286,7 @@ class LifeCycleTest {
         HaNode.Builder builder = HaNode.builder(NodeId.of("a"))
                 .configurationStore(cluster.store.connect())
                 .transport(cluster.network.transport())
-                .dataDirectory(Path.of("unused"))
+                .dataDirectory(SimulatedTests.directory())
                 .logStores(cluster.logs);
         assertThatThrownBy(() -> setting.apply(builder).start())
                 .isInstanceOf(IllegalArgumentException.class)

@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.threadName;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,7 +22,6 @@ import java.lang.reflect.Proxy;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** An error that nothing expects ends a thread of the node. */
+@Simulated
 @Timeout(60)
 class LostThreadTest {
     private final TestCluster cluster = new TestCluster();
@@ -45,7 +46,7 @@ class LostThreadTest {
     private final class Watched extends Journal {
         @Override
         public byte[] apply(Command command) {
-            threads.add(Thread.currentThread().getName());
+            threads.add(threadName());
             return super.apply(command);
         }
     }
@@ -100,18 +101,14 @@ class LostThreadTest {
                     case "snapshot" -> runtime.snapshotThread();
                     default -> runtime.transferThread();
                 };
-        CountDownLatch asked = new CountDownLatch(1);
+        Latch asked = new Latch();
         thread.tryRun(() -> {
-            try {
-                assertThat(asked.await(20, TimeUnit.SECONDS)).isTrue();
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-            }
+            asked.pass();
             throw new OutOfMemoryError("of the test");
         });
         CompletableFuture<Integer> read = a.log().read(Consistency.LOCAL, () -> 1);
         CompletableFuture<byte[]> command = a.log().submit(bytes("y"));
-        asked.countDown();
+        asked.open();
         for (ReplicatedLog log : new ReplicatedLog[] {a.log(), other}) {
             Await.until("it stops", () -> log.status().role() == Role.FAULTED);
             assertThat(log.status().fault()).contains("handover-a-" + name, "of the test", "restart");

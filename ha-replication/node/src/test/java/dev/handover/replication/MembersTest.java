@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Replicas join and leave a running group; learners stay learners. Whole nodes. */
+@Simulated
 @Timeout(120)
 class MembersTest {
     private final TestCluster cluster = new TestCluster();

@@ -6,16 +6,14 @@ import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
-import dev.handover.Tier;
 import dev.handover.replication.TestCluster.Running;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A node that has joined a group only for its leadership, beside nodes that have a state machine in it. */
+@Simulated
 @Timeout(120)
-@Tag(Tier.SYSTEM)
 class NoStateMachineTest {
     @Test
     void shouldStopInsteadOfAnsweringTheCommandOfAnotherNode() throws Exception {

@@ -12,7 +12,9 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.storage.StorageOptions;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -142,5 +145,41 @@ class OnDiskTest {
                 .hasMessageContaining("[g a]");
         second.close();
         assertThat(text(a.log().submit(bytes("x")).get(10, TimeUnit.SECONDS))).isEqualTo("1");
+    }
+
+    /** An interrupt would close the files of the log. */
+    @Test
+    void shouldLoseOnlyASnapshotThatFailsAndKeepOneThatLeavesAnInterrupt() throws Exception {
+        cluster.onDisk = directory;
+        AtomicInteger taken = new AtomicInteger();
+        cluster.machines = () -> new TestCluster.Journal() {
+            @Override
+            public StateSnapshot snapshot() {
+                int number = taken.getAndIncrement();
+                if (number == 0) {
+                    throw new AssertionError("of snapshot");
+                }
+                return (StateSnapshot.Handle) out -> {
+                    if (number == 1) {
+                        throw new NoClassDefFoundError("of write");
+                    }
+                    out.write(new byte[200_000]);
+                    Thread.currentThread().interrupt();
+                };
+            }
+
+            @Override
+            public void restore(InputStream in) {
+                assertThat(in).isNotInstanceOf(ByteArrayInputStream.class);
+            }
+        };
+        ReplicatedLog log = cluster.startInSync("a").get(0).log();
+        log.submit(bytes("x")).get(20, TimeUnit.SECONDS);
+        assertThat(log.snapshot()).failsWithin(LONG).withThrowableThat().withMessageContaining("of snapshot");
+        assertThat(log.snapshot()).failsWithin(LONG).withThrowableThat().withMessageContaining("of write");
+        for (int i = 0; i < 3; i++) {
+            assertThat(log.snapshot()).succeedsWithin(LONG);
+            assertThat(log.submit(bytes("x"))).succeedsWithin(LONG);
+        }
     }
 }

@@ -1,5 +1,8 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.newFuture;
+import static dev.handover.replication.InSimulation.now;
+import static dev.handover.replication.InSimulation.parkUntilInterrupted;
 import static dev.handover.replication.VotingNodes.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,7 +13,6 @@ import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Role;
-import dev.handover.Tier;
 import dev.handover.continuity.ClockCheck;
 import dev.handover.continuity.Clue;
 import dev.handover.continuity.Continuity;
@@ -31,24 +33,20 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What operators do with a cluster works without another service, too. */
+@Simulated
 @Timeout(180)
-@Tag(Tier.SYSTEM)
 class OperatedVotersTest {
     private static final GroupId GROUP = GroupId.of("orders");
     private static final Consumer<HaNode.Builder> DRILLED =
             builder -> builder.drills(DrillOptions.DEFAULTS.withSettle(Duration.ZERO));
 
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
     private VotingNodes nodes;
 
@@ -143,14 +141,12 @@ class OperatedVotersTest {
 
     @Test
     void shouldRecordThatAnotherNodeReplacedAProcessThatADrillHasEnded() throws Exception {
-        CompletableFuture<Void> exited = new CompletableFuture<>();
+        CompletableFuture<Void> exited = newFuture();
         List<HaNode> started = start(builder -> builder.drills(
                         DrillOptions.DEFAULTS.withSettle(Duration.ZERO).withSupervised(true))
                 .exit(() -> {
                     exited.complete(null);
-                    while (!Thread.currentThread().isInterrupted()) { // a process that has ended does no more
-                        LockSupport.park();
-                    }
+                    parkUntilInterrupted(); // a process that has ended does no more
                 }));
         HaNode b = started.get(1);
         Continuity.of(started.get(0)).drill(DrillKind.EXIT, GROUP);
@@ -177,7 +173,7 @@ class OperatedVotersTest {
         Await.until("the store answers again", () -> d.storeStatus().reachable());
 
         Proof away = RecordedProofs.awaitProof(d, Failure.STORE_AWAY);
-        assertThat(away.recovery()).as("callers were served meanwhile").isLessThan(Duration.ofSeconds(3));
+        assertThat(away.recovery()).as("callers were served meanwhile").isLessThan(Duration.ofMillis(100));
         Await.until("the incident is over", () -> Continuity.of(d).incidents().stream()
                 .anyMatch(one -> !one.isOpen()));
         Incident incident = Continuity.of(d).incidents().get(0);
@@ -223,7 +219,7 @@ class OperatedVotersTest {
         HaNode e = nodes.start(
                 "e",
                 builder -> builder.wallClock(
-                        () -> System.currentTimeMillis() + Duration.ofHours(3).toMillis()));
+                        () -> now().toEpochMilli() + Duration.ofHours(3).toMillis()));
         join(d);
         join(e);
         Await.until(

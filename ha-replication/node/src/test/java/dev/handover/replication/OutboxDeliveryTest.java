@@ -1,28 +1,30 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.sleep;
 import static dev.handover.replication.MailMachine.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
+import dev.handover.TestEnvironment;
 import dev.handover.internal.Environment;
 import dev.handover.replication.internal.outbox.OutboxDelivery;
 import dev.handover.replication.internal.outbox.OutboxParts;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** An order of events that nodes produce only by chance. */
+@Simulated
 @Timeout(120)
 class OutboxDeliveryTest {
     private final Outbox outbox = new Outbox();
-    private final CountDownLatch emptied = new CountDownLatch(1);
+    private final Latch emptied = new Latch();
 
     private final class Link implements OutboxDelivery.Link {
         @Override
         public Environment environment() {
-            return Environment.SYSTEM;
+            return TestEnvironment.current();
         }
 
         @Override
@@ -38,9 +40,9 @@ class OutboxDeliveryTest {
         /** The first time, an acknowledgement of all messages is applied meanwhile. */
         @Override
         public boolean confirmsLeadership() {
-            if (emptied.getCount() > 0) {
+            if (!emptied.isOpen()) {
                 acknowledge(Long.MAX_VALUE);
-                emptied.countDown();
+                emptied.open();
             }
             return true;
         }
@@ -59,10 +61,8 @@ class OutboxDeliveryTest {
         outbox.deliver(recipient::take);
         delivery.connect(new Link());
         delivery.leads(true);
-        assertThat(emptied.await(30, TimeUnit.SECONDS)).isTrue();
-        Await.until("the round has ended", () -> Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().equals("handover-emptied-outbox"))
-                .allMatch(thread -> thread.getState() == Thread.State.TIMED_WAITING));
+        emptied.pass();
+        sleep(Duration.ofMillis(1)); // the round ends
         delivery.leads(false); // there is no call to interrupt
         delivery.leads(true);
 

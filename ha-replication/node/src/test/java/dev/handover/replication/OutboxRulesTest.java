@@ -1,5 +1,7 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.now;
+import static dev.handover.replication.InSimulation.threadNames;
 import static dev.handover.replication.MailMachine.bytes;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
@@ -13,13 +15,13 @@ import dev.handover.Registration;
 import dev.handover.Role;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.transport.Envelope;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** How an outbox is used, and what it answers to mistakes. */
+@Simulated
 @Timeout(120)
 class OutboxRulesTest {
     private final TestCluster cluster = new TestCluster();
@@ -39,7 +41,7 @@ class OutboxRulesTest {
     @Test
     void shouldWorkInATestThatCallsApply() {
         MailMachine machine = new MailMachine();
-        machine.apply(new Command(1, 1, System.currentTimeMillis(), bytes("a b")));
+        machine.apply(new Command(1, 1, now().toEpochMilli(), bytes("a b")));
         assertThat(machine.outbox().backlog().messages()).isEqualTo(2);
     }
 
@@ -92,7 +94,7 @@ class OutboxRulesTest {
         AtomicLong others = new AtomicLong();
         AtomicLong beats = new AtomicLong();
         cluster.network.watch((from, to, envelope) -> count(envelope, beats, others));
-        CountDownLatch allowed = new CountDownLatch(1);
+        Latch allowed = new Latch();
         MailMachine leading = new MailMachine();
         leading.outbox().deliver(messages -> {
             allowed.await();
@@ -103,7 +105,7 @@ class OutboxRulesTest {
             join(one, leading);
             ReplicatedLog log = join(other, new MailMachine());
             log.submit(bytes("x y z")).get(30, SECONDS);
-            allowed.countDown();
+            allowed.open();
             Await.until("all arrive", () -> recipient.size() == 3);
             AtomicLong last = new AtomicLong(-1);
             AtomicLong since = new AtomicLong();
@@ -113,9 +115,7 @@ class OutboxRulesTest {
                 }
                 return beats.get() - since.get() >= 40;
             });
-            assertThat(Thread.getAllStackTraces().keySet())
-                    .extracting(Thread::getName)
-                    .doesNotContain("handover-" + GROUP + "-outbox");
+            assertThat(threadNames()).doesNotContain("handover-" + GROUP + "-outbox");
         }
     }
 

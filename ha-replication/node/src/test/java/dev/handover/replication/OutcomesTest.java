@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.newFuture;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
@@ -18,7 +19,6 @@ import dev.handover.RedundancyException;
 import dev.handover.ReplicaClosedException;
 import dev.handover.ReplicaFaultedException;
 import dev.handover.Role;
-import dev.handover.Tier;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Journal;
 import dev.handover.replication.TestCluster.Running;
@@ -27,15 +27,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Every way in which a future can end. */
+@Simulated
 @Timeout(60)
 class OutcomesTest {
     private final TestCluster cluster = new TestCluster();
@@ -66,7 +65,6 @@ class OutcomesTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldNameTheLeaderThatDoesNotAnswerAndSayWhenToTryAgain() throws Exception {
         Duration failureTimeout = Duration.ofSeconds(9);
         cluster.settings =
@@ -83,7 +81,6 @@ class OutcomesTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldSayOutcomeUnknownWhenTheAnswerDoesNotCome() throws Exception {
         cluster.settings = builder -> builder.commandTimeout(Duration.ofMillis(300));
         List<Running> nodes = cluster.startInSync("a", "b");
@@ -105,7 +102,7 @@ class OutcomesTest {
 
     @Test
     void shouldRefuseWhatIsTooMuch() throws Exception {
-        CountDownLatch go = new CountDownLatch(1);
+        Latch go = new Latch();
         cluster.settings = builder -> builder.maxPendingCommands(4).maxCommandBytes(1000);
         cluster.machines = () -> new TestCluster.WaitingJournal(go);
         Running a = cluster.startInSync("a").get(0);
@@ -117,7 +114,7 @@ class OutcomesTest {
                 .isInstanceOf(OverloadedException.class)
                 .hasMessageContaining("maxPendingCommands");
         assertThat(failureOf(a.log().query(bytes("")))).isInstanceOf(OverloadedException.class);
-        go.countDown();
+        go.open();
         for (CompletableFuture<byte[]> answer : taken) {
             answer.get(10, TimeUnit.SECONDS);
         }
@@ -132,7 +129,7 @@ class OutcomesTest {
 
     @Test
     void shouldHaveRoomForTheNextReadOfWhoIsTold() throws Exception {
-        CompletableFuture<String> asked = new CompletableFuture<>();
+        CompletableFuture<String> asked = newFuture();
         cluster.settings = builder -> builder.maxPendingCommands(1);
         Running a = cluster.startInSync("a").get(0);
         CompletableFuture<String> last = a.log()

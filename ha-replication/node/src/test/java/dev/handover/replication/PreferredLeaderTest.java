@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.newFuture;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,7 +13,6 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaClosedException;
 import dev.handover.Role;
-import dev.handover.Tier;
 import dev.handover.TransferRefusedException;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
@@ -33,13 +33,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** R23 on whole nodes: priorities and zones decide who leads, and health who wins when a pair is split. */
+@Simulated
 @Timeout(120)
-@Tag(Tier.SYSTEM)
 class PreferredLeaderTest {
     private static final NodeId A = NodeId.of("a");
     private static final NodeId B = NodeId.of("b");
@@ -97,7 +96,7 @@ class PreferredLeaderTest {
 
     /** Both see the store, and each has lost the other; only one has lost everybody else, too. */
     private Running split(NodeId cutOff, List<HaNode> bystanders) throws Exception {
-        Duration timeout = Duration.ofSeconds(4); // of which one decides, also on a busy machine
+        Duration timeout = Duration.ofSeconds(4); // of which one decides
         Running a = start("a", 0, timeout);
         Running b = start("b", 0, timeout);
         bystanders.add(cluster.node("c"));
@@ -306,7 +305,7 @@ class PreferredLeaderTest {
         }
 
         private synchronized CompletableFuture<Void> gate(GroupId group) {
-            CompletableFuture<Void> gate = gates.computeIfAbsent(group, first -> new CompletableFuture<>());
+            CompletableFuture<Void> gate = gates.computeIfAbsent(group, first -> newFuture());
             if (open) {
                 gate.complete(null);
             }

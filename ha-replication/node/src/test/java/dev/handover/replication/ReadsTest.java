@@ -1,5 +1,9 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.awaitAll;
+import static dev.handover.replication.InSimulation.inThread;
+import static dev.handover.replication.InSimulation.nanoTime;
+import static dev.handover.replication.InSimulation.sleep;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
@@ -9,7 +13,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.StaleReadException;
-import dev.handover.Tier;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.history.Linearizability;
 import dev.handover.replication.history.Operation;
@@ -25,17 +28,17 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Every kind of read on whole nodes (R16). */
+@Simulated
 @Timeout(120)
 class ReadsTest {
     private final TestCluster cluster = new TestCluster();
@@ -129,57 +132,48 @@ class ReadsTest {
         }
     };
 
-    /** Clients write through one node and read on all while leaders are replaced; then one order must explain it all. */
+    /**
+     * Clients write through one node and read on all while leaders are replaced; then one order must explain it all.
+     */
     private void checkHistory() throws Exception {
         cluster.machines = Register::new;
         List<Running> nodes = cluster.startInSync("a", "b", "c");
         ConcurrentLinkedQueue<Operation<Asked, Long>> history = new ConcurrentLinkedQueue<>();
         AtomicLong values = new AtomicLong();
-        List<Thread> clients = new ArrayList<>();
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(4);
-        ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
+        List<CompletableFuture<Void>> clients = new ArrayList<>();
+        AtomicBoolean over = new AtomicBoolean();
         for (int c = 0; c < 6; c++) {
             Running node = nodes.get(c % 3);
             boolean writes = c < 2;
             String name = "client" + c;
-            Thread client = new Thread(
-                    () -> {
-                        try {
-                            while (System.nanoTime() < until) {
-                                history.add(one(name, node, writes ? new Write(values.incrementAndGet()) : null));
-                            }
-                        } catch (Throwable e) {
-                            failures.add(e);
-                        }
-                    },
-                    name);
-            clients.add(client);
-            client.start();
+            clients.add(inThread(name, () -> {
+                while (!over.get()) {
+                    history.add(one(name, node, writes ? new Write(values.incrementAndGet()) : null));
+                }
+            }));
         }
-        for (int i = 0; System.nanoTime() < until; i++) {
+        for (int i = 0; i < 100; i++) {
             NodeId leader =
                     nodes.get(0).log().awaitLeader(Duration.ofSeconds(10)).get().leader();
             Running leading = cluster.running.get(String.valueOf(leader == null ? "a" : leader.value()));
             leading.log().handOver().handle((result, refusal) -> true).get(10, TimeUnit.SECONDS);
         }
-        for (Thread client : clients) {
-            client.join();
-        }
-        assertThat(failures).isEmpty();
+        over.set(true);
+        awaitAll(clients);
         assertThat(history.size()).isGreaterThan(100);
         assertThat(Linearizability.check(REGISTER, asked -> "x", List.copyOf(history)))
                 .isInstanceOf(Verdict.Linearizable.class);
     }
 
     private static Operation<Asked, Long> one(String name, Running node, @Nullable Write write) throws Exception {
-        long invoked = System.nanoTime();
+        long invoked = nanoTime();
         Asked asked = new Asked(write);
         if (write == null) {
             byte[] answer = get(node.log().query(new byte[0]));
-            return Operation.answered(name, asked, ByteBuffer.wrap(answer).getLong(), invoked, System.nanoTime());
+            return Operation.answered(name, asked, ByteBuffer.wrap(answer).getLong(), invoked, nanoTime());
         }
         get(node.log().submit(ByteBuffer.allocate(8).putLong(write.value()).array()));
-        return Operation.answered(name, asked, write.value(), invoked, System.nanoTime());
+        return Operation.answered(name, asked, write.value(), invoked, nanoTime());
     }
 
     private static final class Register extends TestCluster.Journal {
@@ -198,7 +192,6 @@ class ReadsTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldGiveLinearizableHistoriesOfReadsOnAllNodesOverTransfers() throws Exception {
         checkHistory();
     }
@@ -206,7 +199,6 @@ class ReadsTest {
     // ---- leases
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldGiveLinearizableHistoriesWithLeases() throws Exception {
         cluster.settings = builder -> builder.readLeases(Duration.ofMillis(500));
         checkHistory();
@@ -273,8 +265,7 @@ class ReadsTest {
         assertThat(text(get(follower.log().query(bytes("x"), minute))))
                 .as("young enough without a leader")
                 .isEqualTo("true");
-        long cut = System.nanoTime();
-        Await.until("the proof is older than 200 ms", () -> System.nanoTime() - cut > 250_000_000L);
+        sleep(Duration.ofMillis(201));
         assertThatThrownBy(() -> get(follower.log().query(bytes("x"), Duration.ofMillis(200))))
                 .hasCauseInstanceOf(StaleReadException.class)
                 .hasMessageContaining("at most PT0.2S old")
@@ -292,34 +283,30 @@ class ReadsTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldMissNothingThatWasAnsweredBeforeTheBound() throws Exception {
         List<Running> nodes = cluster.startInSync("a", "b", "c");
         Running follower = nodes.get(1);
         Duration bound = Duration.ofMillis(100);
         ConcurrentLinkedQueue<long[]> answered = new ConcurrentLinkedQueue<>();
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
-        Thread writer = new Thread(() -> {
-            for (long i = 1; System.nanoTime() < until; i++) {
+        long until = nanoTime() + TimeUnit.SECONDS.toNanos(3);
+        CompletableFuture<Void> writer = inThread("writer", () -> {
+            for (long i = 1; nanoTime() < until; i++) {
                 nodes.get(0).log().submit(bytes("c" + i)).join();
-                answered.add(new long[] {System.nanoTime(), i});
+                answered.add(new long[] {nanoTime(), i});
+                sleep(Duration.ofMillis(3));
             }
         });
-        writer.start();
         int reads = 0;
-        while (System.nanoTime() < until) {
+        while (nanoTime() < until) {
             long mustHold = 0;
-            long before = System.nanoTime() - bound.toNanos();
+            long before = nanoTime() - bound.toNanos();
             while (!answered.isEmpty() && answered.peek()[0] < before) {
                 mustHold = answered.remove()[1];
             }
-            try {
-                long holds = Long.parseLong(text(get(follower.log().query(bytes(""), bound))));
-                assertThat(holds).isGreaterThanOrEqualTo(mustHold);
-                reads++;
-            } catch (ExecutionException e) {
-                assertThat(e).hasCauseInstanceOf(StaleReadException.class); // a slow machine may be too slow for it
-            }
+            long holds = Long.parseLong(text(get(follower.log().query(bytes(""), bound))));
+            assertThat(holds).isGreaterThanOrEqualTo(mustHold);
+            reads++;
+            sleep(Duration.ofMillis(1));
         }
         writer.join();
         assertThat(reads).isPositive();

@@ -1,5 +1,7 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.inThread;
+import static dev.handover.replication.InSimulation.sleep;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
@@ -9,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Role;
-import dev.handover.Tier;
 import dev.handover.replication.TestCluster.Running;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,11 +20,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,22 +30,22 @@ import org.junit.jupiter.api.Timeout;
  * A replica leads that can answer at once: not one that restores its state or has much to apply, and not one whose
  * state machine stands still.
  */
+@Simulated
 @Timeout(120)
-@Tag(Tier.SYSTEM)
 class ReadyReplicaTest {
     private static final NodeId B = NodeId.of("b");
     private static final NodeId C = NodeId.of("c");
 
     private final TestCluster cluster = new TestCluster();
     /** What a state machine waits for before it restores its state, or applies a command of that text. */
-    private final Map<String, CountDownLatch> held = new ConcurrentHashMap<>();
+    private final Map<String, Latch> held = new ConcurrentHashMap<>();
 
-    private volatile CountDownLatch restoring = new CountDownLatch(0);
+    private volatile Latch restoring = opened();
 
     @AfterEach
     void close() {
-        restoring.countDown();
-        held.values().forEach(CountDownLatch::countDown);
+        restoring.open();
+        held.values().forEach(Latch::open);
         cluster.close();
     }
 
@@ -64,12 +63,18 @@ class ReadyReplicaTest {
         }
     }
 
-    private static void awaitQuietly(CountDownLatch latch) {
+    private static void awaitQuietly(Latch latch) {
         try {
             latch.await();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private static Latch opened() {
+        Latch latch = new Latch();
+        latch.open();
+        return latch;
     }
 
     private static boolean leads(Running node) {
@@ -93,7 +98,7 @@ class ReadyReplicaTest {
     }
 
     private Running startRestoring() throws Exception {
-        CountDownLatch latch = new CountDownLatch(1);
+        Latch latch = new Latch();
         restoring = latch;
         Running b = cluster.start("b");
         Await.until("b is in sync", () -> isInSync("b"));
@@ -110,7 +115,7 @@ class ReadyReplicaTest {
         cluster.crash("a");
         Await.until("c leads", () -> leads(nodes.get(2)));
         assertThat(b.events()).noneMatch(e -> e.toString().contains("RECONCILING"));
-        restoring.countDown();
+        restoring.open();
         b.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
     }
 
@@ -126,16 +131,16 @@ class ReadyReplicaTest {
         cluster.settings = builder -> builder.drainTimeout(Duration.ofSeconds(60));
         List<Running> nodes = withRestoring("a", "b");
         Running b = startRestoring();
-        CountDownLatch busy = restoring;
+        Latch busy = restoring;
         CompletableFuture<TransferResult> transfer = nodes.get(0).log().handOver();
-        restoring = new CountDownLatch(0); // what a applies
+        restoring = opened(); // what a applies
         for (int i = 0; i < 50; i++) {
             nodes.get(0).log().submit(bytes("c" + i)).get(10, TimeUnit.SECONDS);
-            Thread.sleep(10);
+            sleep(Duration.ofMillis(10));
         }
         assertThat(transfer).as("b restores its state").isNotDone();
         assertThat(leads(nodes.get(0))).isTrue();
-        busy.countDown();
+        busy.open();
         assertThat(transfer.get(20, TimeUnit.SECONDS).to()).isEqualTo(B);
         Await.until("b leads", () -> leads(b));
     }
@@ -148,7 +153,7 @@ class ReadyReplicaTest {
         cluster.machines = () -> new SnapshotClusterTest.CopyingJournal() {
             @Override
             public void restore(InputStream in) throws IOException {
-                awaitFor(Duration.ofSeconds(4));
+                sleep(Duration.ofSeconds(4));
                 super.restore(in);
             }
         };
@@ -164,13 +169,12 @@ class ReadyReplicaTest {
         ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
         for (String id : List.of("b", "a", "b")) {
             Running other = cluster.running.get(id.equals("a") ? "b" : "a");
-            Thread caller = new Thread(() -> call(other, over, failures), "caller");
             over.set(false);
-            caller.start();
+            CompletableFuture<Void> caller = inThread("caller", () -> call(other, over, failures));
             cluster.running.remove(id).node().close();
             cluster.start(id).log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
             over.set(true);
-            caller.join(LONG.toMillis());
+            Await.get(caller);
             assertThat(failures).as("while %s was restarted", id).isEmpty();
         }
     }
@@ -182,20 +186,14 @@ class ReadyReplicaTest {
             } catch (Exception e) {
                 failures.add("c" + i + ": " + e);
             }
-        }
-    }
-
-    private static void awaitFor(Duration time) {
-        long end = System.nanoTime() + time.toNanos();
-        while (System.nanoTime() - end < 0) {
-            java.util.concurrent.locks.LockSupport.parkNanos(end - System.nanoTime());
+            sleep(Duration.ofMillis(10));
         }
     }
 
     @Test
     void shouldGiveTheLeadershipAwayWhileACallbackBlocksTheStateMachine() throws Exception {
         List<Running> nodes = cluster.startInSync("a", "b");
-        CountDownLatch blocks = new CountDownLatch(1);
+        Latch blocks = new Latch();
         held.put("callback", blocks);
         CallbacksTest.inStage(nodes.get(0).log(), answer -> {
             awaitQuietly(blocks);
@@ -207,7 +205,7 @@ class ReadyReplicaTest {
         CompletableFuture<byte[]> next = nodes.get(1).log().submit(bytes("y"));
         Await.until("b leads", () -> leads(nodes.get(1)));
         assertThat(text(next.get(10, TimeUnit.SECONDS))).isEqualTo("2");
-        blocks.countDown();
+        blocks.open();
         Await.until("a goes on", () -> nodes.get(0).journal().commands.size() == 2);
     }
 
@@ -219,11 +217,11 @@ class ReadyReplicaTest {
         List<Running> nodes = cluster.startInSync("a", "b", "c");
         nodes.get(0).log().submit(bytes("x")).get(10, TimeUnit.SECONDS);
         long epoch = cluster.store.configuration(GROUP).orElseThrow().epoch();
-        CountDownLatch slow = new CountDownLatch(1);
+        Latch slow = new Latch();
         held.put("slow", slow);
         CompletableFuture<byte[]> answer = nodes.get(0).log().submit(bytes("slow"));
-        awaitFor(Duration.ofSeconds(4)); // eight failure time-outs: nothing may happen
-        slow.countDown();
+        sleep(Duration.ofSeconds(4)); // eight failure time-outs: nothing may happen
+        slow.open();
         assertThat(text(answer.get(10, TimeUnit.SECONDS))).isEqualTo("2");
         assertThat(cluster.store.configuration(GROUP).orElseThrow().epoch()).isEqualTo(epoch);
     }

@@ -1,5 +1,8 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.letOthersRun;
+import static dev.handover.replication.InSimulation.newExecutor;
+import static dev.handover.replication.InSimulation.newFuture;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
@@ -28,22 +31,19 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A state machine refuses a command: an answer like any other, on every replica and to every caller. */
+@Simulated
 @Timeout(120)
 class RejectionTest {
-    @TempDir
-    Path directory;
-
+    private final Path directory = SimulatedTests.directory();
     private final TestCluster cluster = new TestCluster();
-    private final ExecutorService eventLoop = Executors.newSingleThreadExecutor();
+    private final ExecutorService eventLoop = newExecutor("application");
 
     @AfterEach
     void close() {
@@ -98,7 +98,7 @@ class RejectionTest {
             assertThat(text(node.log().submit(bytes("21")).get(20, TimeUnit.SECONDS)))
                     .isEqualTo("42");
             assertRejected(node.log().submit(bytes("zwei")), "zwei");
-            CompletableFuture<byte[]> called = new CompletableFuture<>();
+            CompletableFuture<byte[]> called = newFuture();
             node.log().submit(ByteBuffer.wrap(bytes("drei")), (result, failure) -> {
                 if (failure == null) {
                     called.complete(result);
@@ -183,6 +183,7 @@ class RejectionTest {
                 String word = (i % 2 == 0 ? "x" : "") + i;
                 words.add(word);
                 answers.add(caller.log().submit(bytes(word)));
+                letOthersRun(i);
                 if (i == 200 && !leader.equals("c")) {
                     cluster.crash(leader);
                 }

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.CommandRejectedException;
-import dev.handover.Tier;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.Difference;
 import dev.handover.replication.TestCluster.Running;
@@ -23,17 +22,14 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** State machines that do not come to the same are found, and no others. */
+@Simulated
 @Timeout(120)
 class ReplicasDifferTest {
-    @TempDir
-    Path directory;
-
+    private final Path directory = SimulatedTests.directory();
     private final TestCluster cluster = new TestCluster();
     private int made;
 
@@ -181,7 +177,6 @@ class ReplicasDifferTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldGiveNoFalseAlarmWhileReplicasRestartFromSnapshotsAndLeadersChange() throws Exception {
         cluster.onDisk = directory;
         cluster.settings = builder -> builder.storage(

@@ -1,11 +1,11 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.newFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.Tier;
 import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.internal.node.Replica;
 import dev.handover.replication.protocol.Message;
@@ -18,13 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Many groups on the same nodes that have nothing to do (R21). */
+@Simulated
 @Timeout(120)
-@Tag(Tier.SYSTEM)
 class RestingGroupsTest {
     private static final int GROUPS = 40;
 
@@ -108,7 +107,7 @@ class RestingGroupsTest {
         for (HaNode node : nodes.values()) {
             NodeRuntime runtime = node.runtime();
             for (Replica replica : runtime.replicas()) {
-                CompletableFuture<Long> settled = new CompletableFuture<>();
+                CompletableFuture<Long> settled = newFuture();
                 runtime.loop().run(() -> settled.complete(replica.settledIndex()));
                 assertThat(settled.get(30, TimeUnit.SECONDS))
                         .isEqualTo(replica.status().lastIndex());

@@ -1,5 +1,7 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.inThread;
+import static dev.handover.replication.InSimulation.sleep;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,12 +9,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.Configuration;
-import dev.handover.Tier;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.protocol.FeatureLevels;
 import dev.handover.replication.storage.StorageOptions;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,17 +22,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A group whose nodes are upgraded one after the other under load (R20). */
+@Simulated
 @Timeout(120)
 class RollingUpgradeTest {
-    @TempDir
-    Path directory;
-
+    private final Path directory = SimulatedTests.directory();
     private final TestCluster cluster = new TestCluster();
 
     @AfterEach
@@ -44,7 +43,6 @@ class RollingUpgradeTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldRaiseTheLevelAfterTheLastNodeWithoutAFailedWriteAndRefuseTheOldReleaseThen() throws Exception {
         cluster.onDisk = directory;
         release(FeatureLevels.FIRST);
@@ -53,13 +51,13 @@ class RollingUpgradeTest {
         release(FeatureLevels.NEWEST);
         AtomicBoolean enough = new AtomicBoolean();
         List<CompletableFuture<byte[]>> answers = new ArrayList<>();
-        Thread writer = new Thread(() -> {
+        CompletableFuture<Void> writer = inThread("writer", () -> {
             while (!enough.get()) {
                 answers.add(cluster.running.get("c").log().submit(bytes("c" + answers.size())));
                 answers.get(answers.size() - 1).exceptionally(e -> null).join();
+                sleep(Duration.ofMillis(1));
             }
         });
-        writer.start();
         try {
             for (String node : List.of("a", "b")) { // c goes on, at the older level
                 cluster.running.get(node).node().close();
@@ -68,7 +66,7 @@ class RollingUpgradeTest {
             }
         } finally {
             enough.set(true);
-            writer.join(30_000);
+            Await.get(writer);
         }
         assertThat(answers).isNotEmpty();
         for (CompletableFuture<byte[]> answer : answers) {

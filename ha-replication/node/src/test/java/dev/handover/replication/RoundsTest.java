@@ -1,5 +1,7 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.inThread;
+import static dev.handover.replication.InSimulation.sleep;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +14,7 @@ import dev.handover.Registration;
 import dev.handover.ReplicaFaultedException;
 import dev.handover.replication.internal.disk.JournaledLogs;
 import dev.handover.replication.protocol.LogEntry;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Many logs that are forced in one round: what is proposed meanwhile gathers, and is neither lost nor forgotten. */
+@Simulated
 @Timeout(60)
 class RoundsTest {
     private static final NodeId NODE = NodeId.of("a");
@@ -150,13 +154,12 @@ class RoundsTest {
     void shouldCloseInTheMiddleOfARound() throws Exception {
         holdARound();
         List<CompletableFuture<byte[]>> answers = submitOneByOne(logs.get(4));
-        Thread closer = new Thread(node::close);
-        closer.start();
+        CompletableFuture<Void> closer = inThread("closer", node::close);
+        sleep(Duration.ofMillis(1)); // the close begins
         held.forEach(Registration::close);
         for (CompletableFuture<byte[]> answer : answers) {
             answer.get(30, TimeUnit.SECONDS); // an orderly stop answers what was taken
         }
-        closer.join(30_000);
-        assertThat(closer.isAlive()).isFalse();
+        assertThat(closer).succeedsWithin(TestCluster.LONG);
     }
 }

@@ -1,5 +1,7 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.awaitAll;
+import static dev.handover.replication.InSimulation.newFuture;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
@@ -13,13 +15,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Application and library each use their own arrays again: neither sees what the other one does to them. */
+@Simulated
 @Timeout(60)
 class SharedArraysTest {
     private static final int COMMANDS = 300;
@@ -53,7 +55,7 @@ class SharedArraysTest {
                         i % 3 == 0 ? node.log().submit(array) : i % 3 == 1 ? session.submit(array) : own.submit(array));
                 Arrays.fill(array, (byte) '!');
             }
-            CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new)).get(20, TimeUnit.SECONDS);
+            awaitAll(answers);
         }
         awaitEqualJournals(nodes, 3 * COMMANDS);
         List<String> expected = new ArrayList<>();
@@ -78,7 +80,7 @@ class SharedArraysTest {
             if (i % 2 == 0) {
                 nodes.get(0).log().submit(bytes("c" + i)).get(20, TimeUnit.SECONDS);
             } else {
-                CompletableFuture<byte[]> done = new CompletableFuture<>();
+                CompletableFuture<byte[]> done = newFuture();
                 nodes.get(0).log().submit(ByteBuffer.wrap(bytes("c" + i)), (result, failure) -> done.complete(result));
                 done.get(20, TimeUnit.SECONDS);
             }
@@ -134,19 +136,13 @@ class SharedArraysTest {
             }
         };
         ReplicatedLog log = cluster.startInSync("a").get(0).log();
-        CountDownLatch go = new CountDownLatch(1);
-        CompletableFuture<Boolean> held = log.read(Consistency.LOCAL, () -> {
-            try {
-                return go.await(20, TimeUnit.SECONDS);
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-            }
-        });
+        Latch go = new Latch();
+        CompletableFuture<Boolean> held = log.read(Consistency.LOCAL, go::pass);
         List<CompletableFuture<byte[]>> answers = new ArrayList<>();
         for (int i = 0; i < 20; i++) { // to be applied together
             answers.add(log.submit(bytes("x")));
         }
-        go.countDown();
+        go.open();
         assertThat(held.get(20, TimeUnit.SECONDS)).isTrue();
         List<Byte> results = new ArrayList<>();
         for (CompletableFuture<byte[]> answer : answers) {

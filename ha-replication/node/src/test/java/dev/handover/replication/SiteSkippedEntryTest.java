@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.newFuture;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
@@ -9,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Role;
-import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
@@ -29,16 +29,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** An entry that the leading site skips is skipped on the following site, too. */
+@Simulated
 @Timeout(120)
 class SiteSkippedEntryTest {
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
     private TwoSites sites;
     /** The state machine of the first site waits for this before it throws, so that the entry can be copied. */
@@ -92,9 +90,8 @@ class SiteSkippedEntryTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void shouldFillASiteAgainThatHadStoppedAtTheEntry() throws Exception {
-        mayThrow = new CompletableFuture<>();
+        mayThrow = newFuture();
         sites.running.get("a1").log().submit(bytes("poison"));
         SnapshotPosition poison = awaitStop("b1");
         mayThrow.complete(null);
@@ -113,7 +110,6 @@ class SiteSkippedEntryTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void shouldFillASiteLaterFromASnapshotWithoutTheEntry() throws Exception {
         skipUncopiedEntry("a1");
         String large = "x".repeat(40_000);
@@ -145,7 +141,6 @@ class SiteSkippedEntryTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void shouldIgnoreASkippedEntryThatATakeOverHasLost() throws Exception {
         skipUncopiedEntry("a1");
         sites.read("b1");

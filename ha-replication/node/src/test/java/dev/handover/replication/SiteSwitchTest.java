@@ -1,5 +1,7 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.inThread;
+import static dev.handover.replication.InSimulation.sleep;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,7 +10,7 @@ import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
 import dev.handover.Repetitions;
-import dev.handover.Tier;
+import dev.handover.TestEnvironment;
 import dev.handover.replication.SiteStatus.State;
 import dev.handover.replication.storage.StorageOptions;
 import java.nio.file.Path;
@@ -19,24 +21,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A second site follows, and is switched to. */
+@Simulated
 @Timeout(300)
 class SiteSwitchTest {
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
     private volatile boolean writes = true;
 
     @Test
     @Tag(Repetitions.TAG)
-    @Tag(Tier.SYSTEM)
     void shouldSwitchUnderLoadWithoutLossAndWithoutUnknownOutcomes() throws Exception {
         try (TwoSites sites = new TwoSites(directory, 3)) {
             sites.startBoth();
@@ -49,8 +48,7 @@ class SiteSwitchTest {
 
             ConcurrentLinkedQueue<String> acknowledged = new ConcurrentLinkedQueue<>(List.of("first"));
             List<CompletableFuture<Void>> writers = Stream.of("1", "2", "3")
-                    .map(number -> CompletableFuture.runAsync(
-                            () -> write(sites, number, acknowledged), task -> new Thread(task).start()))
+                    .map(number -> inThread("writer", () -> write(sites, number, acknowledged)))
                     .toList();
             try {
                 for (int i = 0; i < Repetitions.of(4, 100); i++) {
@@ -80,11 +78,11 @@ class SiteSwitchTest {
             try {
                 sites.write((atHome ? "a" : "b") + number, number + "-" + i);
                 acknowledged.add(number + "-" + i);
-                Thread.sleep(2);
+                sleep(Duration.ofMillis(2));
             } catch (ExecutionException e) {
                 assertThat(e.getCause()).isInstanceOf(NotLeaderException.class).hasMessageContaining("the other site");
                 atHome = !atHome;
-                LockSupport.parkNanos(2_000_000);
+                sleep(Duration.ofMillis(2));
             } catch (Exception e) {
                 throw new AssertionError(e);
             }
@@ -92,7 +90,6 @@ class SiteSwitchTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldWaitForTheOtherSiteBeforeAGroupBegins() throws Exception {
         try (TwoSites sites = new TwoSites(directory, 1)) {
             sites.start(sites.home);
@@ -124,7 +121,6 @@ class SiteSwitchTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldCopyASnapshotToANewNodeAndKeepTheLogForOneThatIsAway() throws Exception {
         try (TwoSites sites = new TwoSites(directory, 1)) {
             sites.settings = builder -> builder.snapshotMarginEntries(0)
@@ -180,7 +176,7 @@ class SiteSwitchTest {
 
     @Test
     void shouldRefuseSettingsThatMixTheSites() {
-        try (InMemoryNetwork network = new InMemoryNetwork()) {
+        try (InMemoryNetwork network = new InMemoryNetwork(TestEnvironment.current())) {
             assertThatThrownBy(() -> builder(network).otherSite("a1=memory:1").start())
                     .hasMessageContaining("Name only the nodes of the other site");
             assertThatThrownBy(() -> builder(network).secondSite(true).start())

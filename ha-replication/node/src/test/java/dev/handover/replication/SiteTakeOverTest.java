@@ -1,12 +1,12 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.now;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
-import dev.handover.Tier;
 import dev.handover.continuity.Continuity;
 import dev.handover.replication.SiteStatus.State;
 import dev.handover.replication.internal.site.ReplicaSite;
@@ -19,17 +19,14 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The first site is lost, and comes back. */
+@Simulated
 @Timeout(180)
-@Tag(Tier.SYSTEM)
 class SiteTakeOverTest {
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
     @Test
     void shouldShowTheLossAndKeepWhatOnlyTheOldSiteHad() throws Exception {
@@ -40,7 +37,7 @@ class SiteTakeOverTest {
             assertThatThrownBy(() -> sites.ask("b1", "plan")).hasMessageContaining("use 'ha-admin site switch'");
             sites.cutLink();
             sites.write("a1", "lost");
-            Instant lostAt = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+            Instant lostAt = now().truncatedTo(ChronoUnit.MILLIS);
 
             Map<String, Object> shown = sites.takeOver(sites.second);
 

@@ -27,14 +27,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** An operator has a group skip the entry on which every replica stops. */
+@Simulated
 @Timeout(120)
 class SkippedEntryTest {
-    @TempDir
-    Path directory;
-
+    private final Path directory = SimulatedTests.directory();
     private final TestCluster cluster = new TestCluster();
 
     /** Throws on one command. */
@@ -102,7 +100,9 @@ class SkippedEntryTest {
                 .failedOn();
     }
 
-    /** Those that are out of sync by now wait for a leader, and so does the last one of three, which cannot lead alone. */
+    /**
+     * Those that are out of sync by now wait for a leader, and so does the last one of three, which cannot lead alone.
+     */
     private void awaitStopped() throws InterruptedException {
         Await.until("those in sync stop again", () -> {
             Configuration configuration = cluster.store.configuration(GROUP).orElseThrow();

@@ -1,5 +1,8 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.awaitAll;
+import static dev.handover.replication.InSimulation.inThread;
+import static dev.handover.replication.InSimulation.sleep;
 import static dev.handover.replication.TestCluster.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +10,6 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Role;
-import dev.handover.Tier;
 import dev.handover.continuity.Continuity;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Running;
@@ -16,42 +18,32 @@ import dev.handover.replication.protocol.Message;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A leader that works, but is much slower than its followers. */
+@Simulated
 @Timeout(120)
-@Tag(Tier.SYSTEM)
 class SlowLeaderTest {
     private static final NodeId A = NodeId.of("a");
     private static final NodeId B = NodeId.of("b");
     private static final Duration SLOW = Duration.ofMillis(60);
 
     private final TestCluster cluster = new TestCluster();
-    private final ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
     private final AtomicInteger reportsOfA = new AtomicInteger();
-    private final List<Thread> threads = new ArrayList<>();
+    private final List<CompletableFuture<Void>> threads = new ArrayList<>();
     private volatile boolean over;
 
     @AfterEach
-    void close() throws InterruptedException {
-        stopThreads();
-        cluster.close();
-        assertThat(failures).as("no command fails").isEmpty();
-    }
-
-    private void stopThreads() throws InterruptedException {
+    void close() throws Exception {
         over = true;
-        for (Thread thread : threads) {
-            thread.join();
-        }
+        awaitAll(threads); // fails if a command has failed
+        cluster.close();
     }
 
     private Running start(String id, Consumer<HaNode.Builder> settings) throws Exception {
@@ -70,18 +62,12 @@ class SlowLeaderTest {
     }
 
     private void repeat(Runnable step) {
-        Thread thread = new Thread(() -> {
-            try {
-                while (!over) {
-                    step.run();
-                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-                }
-            } catch (RuntimeException e) {
-                failures.add(e);
+        threads.add(inThread("writer", () -> {
+            while (!over) {
+                step.run();
+                sleep(Duration.ofMillis(5));
             }
-        });
-        threads.add(thread);
-        thread.start();
+        }));
     }
 
     private void writeThrough(Running node) {
@@ -186,7 +172,6 @@ class SlowLeaderTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void shouldSpreadAllGroupsOfTheSlowNodeAlsoIdleOnes() throws Exception {
         List<Running> nodes = List.of(start("a"), start("b"), start("c"));
         List<GroupId> groups = new ArrayList<>();
@@ -220,12 +205,7 @@ class SlowLeaderTest {
                 most.accumulateAndGet(TimingReport.decode(timings.content()).pausedPermille(), Math::max);
             }
         });
-        a.node().runtime().loop().run(() -> {
-            long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(500);
-            while (end - System.nanoTime() > 0) {
-                LockSupport.parkNanos(end - System.nanoTime());
-            }
-        });
+        a.node().runtime().loop().run(() -> sleep(Duration.ofMillis(500)));
         Await.until("a reports a tenth of the last five seconds", () -> most.get() >= 95);
     }
 }

@@ -1,5 +1,7 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.nanoTime;
+import static dev.handover.replication.InSimulation.newExecutor;
 import static dev.handover.replication.TestCluster.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,23 +10,16 @@ import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.ReplicaId;
-import dev.handover.Tier;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.protocol.LogEntry;
-import java.lang.management.GarbageCollectorMXBean;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,19 +29,15 @@ import org.junit.jupiter.params.provider.ValueSource;
  * R7 and R8 on whole nodes: one replica of three is slow or stands still, because of its disk, its network or its
  * processor, while clients write.
  */
+@Simulated
 @Timeout(120)
-@Tag(Tier.SYSTEM)
 class SlowReplicaTest {
     private static final NodeId A = NodeId.of("a");
     private static final NodeId B = NodeId.of("b");
     private static final NodeId C = NodeId.of("c");
-    /** Longer than the default: the fifth of it that is left when a member is removed is also for a busy machine. */
     private static final Duration FAILURE_TIMEOUT = Duration.ofSeconds(1);
 
-    /**
-     * What a leader's disk takes for a force: so long that the leader's speed is not the machine's, however busy that
-     * is.
-     */
+    /** What the disk of a leader takes for a force. It sets the rate of commands. */
     private static final Duration BUSY = Duration.ofMillis(40);
 
     private final TestCluster cluster = new TestCluster();
@@ -61,37 +52,16 @@ class SlowReplicaTest {
         cluster.close();
     }
 
-    /**
-     * Returns a time that stands still during garbage collections. They stop all three nodes, and one that moves their
-     * logs into fresh memory can take a second on a busy machine.
-     */
-    private static long runningNanos() {
-        while (true) {
-            long collected = collectedMillis();
-            long now = System.nanoTime();
-            if (collected == collectedMillis()) {
-                return now - TimeUnit.MILLISECONDS.toNanos(collected);
-            }
-        }
-    }
-
-    private static long collectedMillis() {
-        return ManagementFactory.getGarbageCollectorMXBeans().stream()
-                .mapToLong(GarbageCollectorMXBean::getCollectionTime)
-                .sum();
-    }
-
     /** Keeps a number of commands in progress, and measures the longest time without an answer. */
     private static final class Writers implements AutoCloseable {
         private final Running on;
         private final byte[] command;
         private final AtomicLong answered = new AtomicLong();
         private final AtomicReference<Throwable> failure = new AtomicReference<>();
-        /** One of its own: with two processors the JDK begins a thread for each answer otherwise. */
-        private final ExecutorService client = Executors.newSingleThreadExecutor();
+        private final ExecutorService client = newExecutor("application");
 
         private volatile boolean over;
-        private long lastNanos = runningNanos();
+        private long lastNanos = nanoTime();
         private long longestNanos;
 
         Writers(Running on, int count, int bytes) throws InterruptedException {
@@ -121,7 +91,7 @@ class SlowReplicaTest {
         }
 
         private synchronized void answer() {
-            long now = runningNanos();
+            long now = nanoTime();
             longestNanos = Math.max(longestNanos, now - lastNanos);
             lastNanos = now;
             answered.incrementAndGet();
@@ -129,7 +99,7 @@ class SlowReplicaTest {
 
         /** The longest time without an answer until now, and since this was asked last. */
         synchronized Duration longestGap() {
-            long now = runningNanos();
+            long now = nanoTime();
             Duration gap = Duration.ofNanos(Math.max(longestNanos, now - lastNanos));
             longestNanos = 0;
             lastNanos = now;
@@ -239,21 +209,15 @@ class SlowReplicaTest {
         List<Running> nodes = three();
         try (Writers writers = new Writers(nodes.get(0), 8, 100)) {
             writers.longestGap();
-            CountDownLatch processor = stopped(nodes.get(2));
-            isLeftBehindAndComesBack(nodes, writers, processor::countDown);
+            Latch processor = stopped(nodes.get(2));
+            isLeftBehindAndComesBack(nodes, writers, processor::open);
         }
     }
 
     /** Its loop does nothing any more until the latch is counted down. */
-    private static CountDownLatch stopped(Running node) {
-        CountDownLatch latch = new CountDownLatch(1);
-        node.node().runtime().loop().run(() -> {
-            try {
-                latch.await(60, TimeUnit.SECONDS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
+    private static Latch stopped(Running node) {
+        Latch latch = new Latch();
+        node.node().runtime().loop().run(latch::pass);
         return latch;
     }
 

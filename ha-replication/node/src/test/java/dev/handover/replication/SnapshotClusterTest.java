@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.now;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
@@ -11,7 +12,6 @@ import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.Role;
-import dev.handover.Tier;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.SnapshotStep;
 import dev.handover.replication.storage.StorageOptions;
@@ -28,16 +28,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots in running groups: taken while commands flow, used at a start, and sent to who was away. */
+@Simulated
 @Timeout(90)
 class SnapshotClusterTest {
     /** Gives a copy of its list. */
@@ -146,8 +144,8 @@ class SnapshotClusterTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
-    void shouldKeepTheMarginForWhoIsBehindByBytes(@TempDir Path directory) throws Exception {
+    void shouldKeepTheMarginForWhoIsBehindByBytes() throws Exception {
+        Path directory = SimulatedTests.directory();
         for (long margin : new long[] {0, 1 << 20}) {
             try (TestCluster cluster = cluster(CopyingJournal::new)) {
                 cluster.onDisk = directory.resolve("margin-" + margin);
@@ -170,19 +168,15 @@ class SnapshotClusterTest {
 
     @Test
     void shouldShowWhatItKnowsOfItsSnapshots() throws Exception {
-        CountDownLatch begun = new CountDownLatch(1);
-        CountDownLatch go = new CountDownLatch(1);
+        Latch begun = new Latch();
+        Latch go = new Latch();
         try (TestCluster cluster = cluster(() -> new CopyingJournal() {
             @Override
             public StateSnapshot snapshot() {
                 StateSnapshot.Handle copy = (StateSnapshot.Handle) super.snapshot();
                 return (StateSnapshot.Handle) out -> {
-                    begun.countDown();
-                    try {
-                        assertThat(go.await(20, TimeUnit.SECONDS)).isTrue();
-                    } catch (InterruptedException e) {
-                        throw new IOException(e);
-                    }
+                    begun.open();
+                    go.pass();
                     copy.write(out);
                 };
             }
@@ -191,17 +185,17 @@ class SnapshotClusterTest {
             TestCluster.Running a = cluster.startInSync("a").get(0);
             submit(a, 0, 30);
             assertThat(a.log().status().snapshots()).isEqualTo(SnapshotStatus.NONE);
-            Instant before = Instant.now().minusMillis(1);
+            Instant before = now().minusMillis(1);
             CompletableFuture<Long> index = a.log().snapshot();
-            assertThat(begun.await(20, TimeUnit.SECONDS)).isTrue();
+            begun.pass();
             assertThat(a.log().status().snapshots().taking()).isTrue();
-            go.countDown();
+            go.open();
             long at = index.get(20, TimeUnit.SECONDS);
             SnapshotStatus taken = a.log().status().snapshots();
             assertThat(taken.index()).isEqualTo(at);
             assertThat(taken.taking()).isFalse();
             assertThat(taken.bytes()).isPositive();
-            assertThat(taken.at()).isBetween(before, Instant.now());
+            assertThat(taken.at()).isBetween(before, now());
             assertThat(taken.took()).isPositive();
             cluster.crash("a");
             SnapshotStatus found =
@@ -437,7 +431,8 @@ class SnapshotClusterTest {
     }
 
     @Test
-    void shouldDoTheSameOnRealDisks(@TempDir Path directory) throws Exception {
+    void shouldDoTheSameWithFiles() throws Exception {
+        Path directory = SimulatedTests.directory();
         try (TestCluster cluster = cluster(CopyingJournal::new)) {
             cluster.onDisk = directory;
             cluster.settings = builder -> builder.snapshotBytes(1L << 30)

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.Role;
-import dev.handover.Tier;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.SnapshotStep;
 import dev.handover.replication.TestCluster.Running;
@@ -21,20 +20,19 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Whole nodes whose disk fails under a snapshot: that snapshot is lost, the log and its replica go on, and an operator sees which file and why. */
+/**
+ * Whole nodes whose disk fails under a snapshot: that snapshot is lost, the log and its replica go on, and an operator
+ * sees which file and why.
+ */
+@Simulated
 @Timeout(120)
-@Tag(Tier.SYSTEM)
 class SnapshotFaultsTest {
     private static final String EIO = "Input/output error";
 
-    @TempDir
-    Path directory;
-
+    private final Path directory = SimulatedTests.directory();
     private final TestCluster cluster = new TestCluster();
 
     @AfterEach

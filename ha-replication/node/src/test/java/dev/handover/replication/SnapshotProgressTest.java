@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.sleep;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,24 +8,23 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.handover.Tier;
 import dev.handover.replication.internal.state.SnapshotRestorer;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
 /** A start that takes long says how far it is, while it restores and while it applies what is behind the snapshot. */
+@Simulated
 @Timeout(60)
 class SnapshotProgressTest {
     private static final int STATE_BYTES = 4 << 20;
     private static final int PIECE = 128 << 10;
-    private static final long PIECE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final Duration PIECE_TIME = Duration.ofMillis(50);
 
     /** Takes its time when it starts again. */
     private static final class Slow extends TestCluster.Journal {
@@ -37,7 +37,7 @@ class SnapshotProgressTest {
         @Override
         public byte[] apply(Command command) {
             if (again) {
-                LockSupport.parkNanos(PIECE_NANOS);
+                sleep(PIECE_TIME);
             }
             return super.apply(command);
         }
@@ -50,13 +50,12 @@ class SnapshotProgressTest {
         @Override
         public void restore(InputStream in) throws IOException {
             while (in.readNBytes(PIECE).length > 0) {
-                LockSupport.parkNanos(PIECE_NANOS);
+                sleep(PIECE_TIME);
             }
         }
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldSayOnInfoHowFarItIs() throws Exception {
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         Logger logger = (Logger) LoggerFactory.getLogger(SnapshotRestorer.class);

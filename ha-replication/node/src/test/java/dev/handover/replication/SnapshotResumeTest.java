@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.NodeId;
-import dev.handover.Tier;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.SnapshotStep;
 import dev.handover.replication.internal.transfer.SnapshotSender;
@@ -20,17 +19,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
-/** A snapshot on its way between two nodes on real disks, and what is sent again when the way is lost in the middle. */
+/** A snapshot on its way between two nodes with files, and what is sent again when the way is lost in the middle. */
+@Simulated
 @Timeout(120)
-@Tag(Tier.SYSTEM)
 class SnapshotResumeTest {
     private static final int STATE_BYTES = 12 << 20;
     private static final NodeId A = NodeId.of("a");
@@ -74,7 +70,7 @@ class SnapshotResumeTest {
     private static final class Chunks implements InMemoryNetwork.Watcher {
         final AtomicLong sentBytes = new AtomicLong();
         final List<Long> offsetsAfter = new CopyOnWriteArrayList<>();
-        final CountDownLatch middle = new CountDownLatch(1);
+        final Latch middle = new Latch();
         private final Runnable inTheMiddle;
 
         Chunks(Runnable inTheMiddle) {
@@ -84,10 +80,10 @@ class SnapshotResumeTest {
         @Override
         public void leaving(NodeId from, NodeId to, dev.handover.replication.transport.Envelope envelope) {
             if (from.equals(A) && to.equals(B) && envelope.message() instanceof Message.SnapshotChunk chunk) {
-                if (middle.getCount() == 0) {
+                if (middle.isOpen()) {
                     offsetsAfter.add(chunk.offset());
                 } else if (chunk.offset() >= STATE_BYTES / 2) {
-                    middle.countDown();
+                    middle.open();
                     inTheMiddle.run();
                     return;
                 }
@@ -97,13 +93,14 @@ class SnapshotResumeTest {
     }
 
     @Test
-    void shouldGoOnWhereTheConnectionWasLost(@TempDir Path directory) throws Exception {
+    void shouldGoOnWhereTheConnectionWasLost() throws Exception {
+        Path directory = SimulatedTests.directory();
         try (TestCluster cluster = cluster(directory)) {
             TestCluster.Running a = leaderThatHasWhatTheOtherNeeds(cluster);
             Chunks chunks = new Chunks(() -> cluster.network.cut(A, B));
             cluster.network.watch(chunks);
             TestCluster.Running b = cluster.start("b");
-            assertThat(chunks.middle.await(60, TimeUnit.SECONDS)).isTrue();
+            chunks.middle.pass();
             Await.until("the leader gives up for now", () -> steps(a).contains(SnapshotStep.SENDING_FAILED));
             cluster.network.heal();
             isWholeWithoutABeginningFromZero(a, b, chunks);
@@ -111,13 +108,14 @@ class SnapshotResumeTest {
     }
 
     @Test
-    void shouldGoOnWhereTheReceiverWasKilled(@TempDir Path directory) throws Exception {
+    void shouldGoOnWhereTheReceiverWasKilled() throws Exception {
+        Path directory = SimulatedTests.directory();
         try (TestCluster cluster = cluster(directory)) {
             TestCluster.Running a = leaderThatHasWhatTheOtherNeeds(cluster);
             Chunks chunks = new Chunks(() -> cluster.network.cut(A, B));
             cluster.network.watch(chunks);
             cluster.start("b");
-            assertThat(chunks.middle.await(60, TimeUnit.SECONDS)).isTrue();
+            chunks.middle.pass();
             cluster.crash("b");
             cluster.network.heal();
             isWholeWithoutABeginningFromZero(a, cluster.start("b"), chunks);
@@ -125,17 +123,18 @@ class SnapshotResumeTest {
     }
 
     @Test
-    void shouldShowHowFarItIs(@TempDir Path directory) throws Exception {
+    void shouldShowHowFarItIs() throws Exception {
+        Path directory = SimulatedTests.directory();
         try (TestCluster cluster = cluster(directory)) {
             TestCluster.Running a = leaderThatHasWhatTheOtherNeeds(cluster);
-            CountDownLatch shown = new CountDownLatch(1);
+            Latch shown = new Latch();
             cluster.network.watch((from, to, envelope) -> {
                 if (envelope.message() instanceof Message.SnapshotChunk
                         && !a.log().status().snapshots().sending().isEmpty()) {
                     SnapshotStatus.Passage passage =
                             a.log().status().snapshots().sending().get(0);
                     if (passage.peer().equals(B) && passage.position() > 0 && passage.bytes() > STATE_BYTES) {
-                        shown.countDown();
+                        shown.open();
                     }
                 }
             });
@@ -145,7 +144,7 @@ class SnapshotResumeTest {
                 return passage != null && passage.peer().equals(A) && passage.position() > 0;
             });
             b.log().awaitInSync(LONG).get(60, TimeUnit.SECONDS);
-            assertThat(shown.await(20, TimeUnit.SECONDS)).isTrue();
+            shown.pass();
             Await.until(
                     "nothing is on its way any more",
                     () -> a.log().status().snapshots().sending().isEmpty()

@@ -12,7 +12,6 @@ import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.Role;
-import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.replication.TestCluster.Running;
@@ -36,14 +35,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes whose commits do not wait for the slowest replica: what it gives, what it costs, and when it is on. */
+@Simulated
 @Timeout(120)
-@Tag(Tier.SYSTEM)
 class SpareReplicaTest {
     private static final StorageOptions SMALL =
             StorageOptions.defaults().withSegmentBytes(1 << 20).withReserveBytes(0);
@@ -53,9 +50,7 @@ class SpareReplicaTest {
     private static final List<String> MISSED =
             IntStream.range(0, 20).mapToObj(i -> "missed " + i).toList();
 
-    @TempDir
-    Path directory;
-
+    private final Path directory = SimulatedTests.directory();
     private final TestCluster cluster = new TestCluster();
 
     @AfterEach

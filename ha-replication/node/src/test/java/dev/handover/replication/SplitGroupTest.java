@@ -7,14 +7,12 @@ import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
-import dev.handover.Tier;
 import dev.handover.replication.TestCluster.Running;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -22,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
  * R7, R9 and R23 on whole nodes: a network that drops packets splits a group, and every connection stands for as long
  * as the test goes on.
  */
+@Simulated
 @Timeout(120)
 class SplitGroupTest {
     private static final NodeId A = NodeId.of("a");
@@ -73,7 +72,6 @@ class SplitGroupTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldGoOnWithTheGreaterPartOfFiveThoughTheLeaderIsInTheOther() throws Exception {
         cluster.settings = builder -> builder.minInSync(3);
         List<Running> nodes = startInSync("a", "b", "c", "d", "e");

@@ -10,12 +10,13 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
+@Simulated
 class StatusListenersTest {
     /** A listener that misses this change would never learn that its replica leads. */
     @Test
-    void shouldReportAChangeThatHappensDuringTheSubscription(@TempDir Path directory) throws Exception {
+    void shouldReportAChangeThatHappensDuringTheSubscription() throws Exception {
+        Path directory = SimulatedTests.directory();
         try (VotingNodes nodes = new VotingNodes(directory)) {
             HaNode node = nodes.start("a", builder -> {});
             GroupId group = node.join(GroupId.of("orders"), Command::payload).group();

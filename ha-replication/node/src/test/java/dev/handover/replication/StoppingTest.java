@@ -1,5 +1,7 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.inThread;
+import static dev.handover.replication.InSimulation.sleep;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
@@ -12,7 +14,6 @@ import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.Role;
-import dev.handover.Tier;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.TakeOverStep;
 import dev.handover.replication.TestCluster.Running;
@@ -23,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
  * A node that is being stopped leads nothing any more, whatever happens to the other one: the group must be able to go
  * on without it.
  */
+@Simulated
 @Timeout(120)
 class StoppingTest {
     private static final NodeId B = NodeId.of("b");
@@ -77,7 +78,6 @@ class StoppingTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldNotTakeOverAgainWhileItsCallersAreOwedAnswers() throws Exception {
         List<Running> nodes = cluster.startInSync("a", "b");
         Running a = nodes.get(0);
@@ -90,12 +90,11 @@ class StoppingTest {
         a.node().prepareClose(LONG);
         Await.until("b is to lead", () -> held.get() != null);
         CompletableFuture<byte[]> owed = a.log().submit(bytes("x"));
-        Thread closer = new Thread(() -> a.node().close(), "closer");
-        closer.start();
+        CompletableFuture<Void> closer = inThread("closer", () -> a.node().close());
+        sleep(Duration.ofMillis(1)); // the close begins
         cluster.crash("b");
         held.get().close();
-        closer.join(LONG.toMillis());
-        assertThat(closer.isAlive()).isFalse();
+        assertThat(closer).succeedsWithin(LONG);
         assertThat(owed).isDone();
         cluster.running.remove("a");
         assertThat(configuration().inSync()).as("b may lead when it is back").hasSize(2);
@@ -111,8 +110,7 @@ class StoppingTest {
         Registration held = cluster.logs.holdForce(GROUP, B);
         Running b = cluster.start("b");
         Await.until("b follows", () -> !a.log().status().followers().isEmpty());
-        Thread closer = new Thread(() -> a.node().close(), "closer");
-        closer.start();
+        CompletableFuture<Void> closer = inThread("closer", () -> a.node().close());
         Await.until("a is being stopped", () -> {
             try {
                 a.log().submit(bytes("refused")).get(10, TimeUnit.SECONDS);
@@ -123,8 +121,7 @@ class StoppingTest {
         });
         assertThat(configuration().inSync()).as("the last copy").hasSize(1);
         held.close();
-        closer.join(30_000);
-        assertThat(closer.isAlive()).isFalse();
+        assertThat(closer).succeedsWithin(LONG);
         cluster.running.remove("a");
         Await.until("b leads", () -> leads(b));
         assertThat(configuration().leader().node()).isEqualTo(B);
@@ -149,13 +146,11 @@ class StoppingTest {
     void shouldStopAtOnceWhenBothAreStopped() throws Exception {
         cluster.settings = builder -> builder.drainTimeout(Duration.ofSeconds(60));
         List<Running> nodes = cluster.startInSync("a", "b");
-        List<Thread> closers = nodes.stream()
-                .map(node -> new Thread(() -> node.node().close(), "closer"))
+        List<CompletableFuture<Void>> closers = nodes.stream()
+                .map(node -> inThread("closer", node.node()::close))
                 .toList();
-        closers.forEach(Thread::start);
-        for (Thread closer : closers) {
-            closer.join(LONG.toMillis());
-            assertThat(closer.isAlive()).isFalse();
+        for (CompletableFuture<Void> closer : closers) {
+            assertThat(closer).succeedsWithin(LONG);
         }
         cluster.running.clear();
         for (String id : List.of("a", "b")) {
@@ -168,7 +163,7 @@ class StoppingTest {
     @Test
     void shouldLetMainWaitForTheEndButNoCallback() throws Exception {
         Running a = cluster.startInSync("a").get(0);
-        CompletableFuture<Void> main = CompletableFuture.runAsync(() -> awaitClosed(a));
+        CompletableFuture<Void> main = inThread("main", () -> awaitClosed(a));
         assertThat(a.log().read(Consistency.LOCAL, () -> awaitClosed(a))) // on the thread of the state machines
                 .failsWithin(LONG)
                 .withThrowableThat()

@@ -8,6 +8,7 @@ import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
+import dev.handover.TestEnvironment;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.RecordStore;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What is copied between two stores, and when that is refused. */
+@Simulated
 @Timeout(30)
 class StoreCopyTest {
     private static final GroupId GROUP = GroupId.of("g");
@@ -35,8 +37,8 @@ class StoreCopyTest {
     private static final ReplicaId A = new ReplicaId(NodeId.of("a"), new UUID(1, 1));
     private static final ReplicaId B = new ReplicaId(NodeId.of("b"), new UUID(2, 2));
 
-    private final InMemoryConfigurationStore old = new InMemoryConfigurationStore();
-    private final InMemoryConfigurationStore next = new InMemoryConfigurationStore();
+    private final InMemoryConfigurationStore old = new InMemoryConfigurationStore(TestEnvironment.current());
+    private final InMemoryConfigurationStore next = new InMemoryConfigurationStore(TestEnvironment.current());
     private final ConfigurationStore from = old.connect();
     private final ConfigurationStore to = next.connect();
 
@@ -147,10 +149,11 @@ class StoreCopyTest {
     void shouldRefuseWhenThereIsNothingToCopyOrAnotherClusterThere() throws Exception {
         change(to, GroupId.of("other"), ConfigurationStore.NOT_EXISTING, 4, List.of(A));
         assertRefused("group other is in use in ZooKeeper, in epoch 4");
-        assertThatThrownBy(() -> StoreCopy.run(new InMemoryConfigurationStore().connect(), to, LIMIT))
+        assertThatThrownBy(() ->
+                        StoreCopy.run(new InMemoryConfigurationStore(TestEnvironment.current()).connect(), to, LIMIT))
                 .isInstanceOf(RecoveryRefusedException.class)
                 .hasMessageContaining("has no group to copy");
-        StoreCopy.run(from, new InMemoryConfigurationStore().connect(), LIMIT);
+        StoreCopy.run(from, new InMemoryConfigurationStore(TestEnvironment.current()).connect(), LIMIT);
         assertThatThrownBy(() -> StoreCopy.run(from, to, LIMIT))
                 .isInstanceOf(RecoveryRefusedException.class)
                 .hasMessageContaining("group g was moved to ZooKeeper");

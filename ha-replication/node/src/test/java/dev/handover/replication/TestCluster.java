@@ -1,6 +1,5 @@
 package dev.handover.replication;
 
-import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.TestEnvironment;
@@ -21,7 +20,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -114,15 +112,15 @@ public final class TestCluster implements AutoCloseable {
 
     /** Applies nothing until the test allows it. */
     static final class WaitingJournal extends Journal {
-        private final CountDownLatch allowed;
+        private final Latch allowed;
 
-        WaitingJournal(CountDownLatch allowed) {
+        WaitingJournal(Latch allowed) {
             this.allowed = allowed;
         }
 
         @Override
         public byte[] apply(Command command) {
-            Await.open("the test allows the state machine to continue", allowed);
+            allowed.pass();
             return super.apply(command);
         }
     }

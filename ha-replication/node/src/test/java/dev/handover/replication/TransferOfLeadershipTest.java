@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.inThread;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Planned changes of the leader, and orderly stops, under load: nobody gets an error, everything is applied once. */
+@Simulated
 @Timeout(120)
 class TransferOfLeadershipTest {
     private final TestCluster cluster = new TestCluster();
@@ -46,7 +48,7 @@ class TransferOfLeadershipTest {
     /** Writers and readers on some nodes; every failure is kept. */
     private static final class Callers implements AutoCloseable {
         private final AtomicBoolean stopped = new AtomicBoolean();
-        private final List<Thread> threads = new ArrayList<>();
+        private final List<CompletableFuture<Void>> threads = new ArrayList<>();
         final ConcurrentLinkedQueue<String> acknowledged = new ConcurrentLinkedQueue<>();
         final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
         final AtomicInteger reads = new AtomicInteger();
@@ -61,9 +63,7 @@ class TransferOfLeadershipTest {
         }
 
         private void begin(Runnable work) {
-            Thread thread = new Thread(work, "caller");
-            threads.add(thread);
-            thread.start();
+            threads.add(inThread("caller", work::run));
         }
 
         private void write(Running node, String name) {
@@ -102,15 +102,7 @@ class TransferOfLeadershipTest {
         @Override
         public void close() {
             stopped.set(true);
-            try {
-                for (Thread thread : threads) {
-                    thread.join(30_000);
-                    assertThat(thread.isAlive()).isFalse();
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new AssertionError(e);
-            }
+            assertThat(threads).allSatisfy(thread -> assertThat(thread).succeedsWithin(LONG));
         }
     }
 

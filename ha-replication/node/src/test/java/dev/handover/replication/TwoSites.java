@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Two sites in one JVM, on real disks. The nodes of each site are its voters. */
+/** Two sites in one JVM, with their logs in files. The nodes of each site are its voters. */
 public final class TwoSites implements AutoCloseable {
     public final List<String> home;
     public final List<String> second;

@@ -4,23 +4,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.TestEnvironment;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes of a test whose voters it chooses itself. */
 abstract class VotersFixture {
     static final GroupId GROUP = GroupId.of("orders");
     static final Duration LIMIT = Duration.ofSeconds(30);
 
-    @TempDir
-    Path directory;
-
-    final InMemoryNetwork network = new InMemoryNetwork();
+    final Path directory = SimulatedTests.directory();
+    final InMemoryNetwork network = new InMemoryNetwork(TestEnvironment.current());
     final Map<String, HaNode> nodes = new TreeMap<>();
 
     @AfterEach

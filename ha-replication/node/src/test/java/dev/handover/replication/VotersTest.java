@@ -1,5 +1,8 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.nanoTime;
+import static dev.handover.replication.InSimulation.next;
+import static dev.handover.replication.InSimulation.since;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,27 +12,25 @@ import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
 import dev.handover.Registration;
 import dev.handover.Role;
-import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VoterStatus;
 import dev.handover.replication.admin.VoterClient;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Nodes that keep the configuration themselves. */
+@Simulated
 @Timeout(120)
 class VotersTest extends VotersFixture {
     @Test
@@ -41,7 +42,6 @@ class VotersTest extends VotersFixture {
 
     /** Its group has a directory by then, but nothing that could be lost. */
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldStartAfterAFirstTryWithoutTheOtherVoters() throws Exception {
         String voters = "a=memory:97,b=memory:98,c=memory:99";
         ReplicatedLog alone = begin("a", voters);
@@ -107,7 +107,7 @@ class VotersTest extends VotersFixture {
         for (String name : new String[] {"a", "b", "c"}) {
             begin(name, voters);
         }
-        BlockingQueue<String> leaders = new LinkedBlockingQueue<>();
+        Queue<String> leaders = new ArrayDeque<>();
         AtomicInteger running = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
         Map<String, Registration> tasks = new HashMap<>();
@@ -116,14 +116,14 @@ class VotersTest extends VotersFixture {
                 most.accumulateAndGet(running.incrementAndGet(), Math::max);
                 leaders.add(node.id().value());
                 try {
-                    new CountDownLatch(1).await();
+                    new Latch().await();
                 } finally {
                     running.decrementAndGet();
                 }
             });
             tasks.put(node.id().value(), task);
         }
-        String first = leaders.poll(30, TimeUnit.SECONDS);
+        String first = next(leaders);
         assertThat(first).isNotNull();
         ReplicatedLog log = nodes.get(first).log(GroupId.of("billing")).orElseThrow();
         Await.until(
@@ -133,7 +133,7 @@ class VotersTest extends VotersFixture {
         nodes.remove(first).close();
         String second = first;
         while (first.equals(second)) { // a task that was interrupted for a moment begins again on the same node
-            second = leaders.poll(30, TimeUnit.SECONDS);
+            second = next(leaders);
         }
         assertThat(second).isNotNull();
         assertThat(most).hasValue(1);
@@ -180,11 +180,13 @@ class VotersTest extends VotersFixture {
                 .getKey();
         logs.remove(leader);
         nodes.remove(leader).crash();
-        long begun = System.nanoTime();
+        long begun = nanoTime();
         for (ReplicatedLog log : logs.values()) {
             assertThat(submit(log, "two")).isEqualTo("two");
         }
-        System.out.println("failover after " + (System.nanoTime() - begun) / 1_000_000 + " ms");
+        assertThat(since(begun))
+                .as("broken connections are noticed before the failure timeout")
+                .isLessThan(Duration.ofMillis(500));
         logs.put(leader, begin(leader, voters));
         Await.until("in sync again", () -> logs.get(leader).status().role() == Role.FOLLOWER);
     }

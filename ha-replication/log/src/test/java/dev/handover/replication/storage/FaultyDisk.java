@@ -2,6 +2,8 @@ package dev.handover.replication.storage;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.TestEnvironment;
+import dev.handover.internal.Environment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -14,11 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
-/** The real disk with faults to order: operations that fail, that hang until they are let go, a disk that is full, and writes that are torn. Any thread. */
+/**
+ * The real disk with faults to order: operations that fail, that hang until they are let go, a disk that is full, and
+ * writes that are torn. Any thread.
+ */
 public final class FaultyDisk implements Disk {
     /** What can go wrong. */
     public enum Operation {
@@ -42,8 +45,8 @@ public final class FaultyDisk implements Disk {
     private record Trigger(String threadName, String nameEnds, String othersEnd) {}
 
     private final Disk real;
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
+    private final Environment environment = TestEnvironment.current();
+    private final Object lock = new Object();
     private final List<Failure> failures = new ArrayList<>();
     private final List<Stall> stalled = new ArrayList<>();
     private final Map<Path, Integer> forces = new HashMap<>();
@@ -129,7 +132,7 @@ public final class FaultyDisk implements Disk {
         locked(() -> {
             stalled.clear();
             trigger = null;
-            changed.signalAll();
+            environment.wakeAll(lock);
             return true;
         });
     }
@@ -138,7 +141,7 @@ public final class FaultyDisk implements Disk {
     public void letGo(String nameEnds) {
         locked(() -> {
             stalled.removeIf(stall -> stall.nameEnds.equals(nameEnds));
-            changed.signalAll();
+            environment.wakeAll(lock);
             return true;
         });
     }
@@ -150,7 +153,7 @@ public final class FaultyDisk implements Disk {
                     .filter(one -> one.getValue().toString().endsWith(nameEnds))
                     .findFirst()
                     .ifPresent(one -> hanging.remove(one.getKey()));
-            changed.signalAll();
+            environment.wakeAll(lock);
         });
     }
 
@@ -186,11 +189,8 @@ public final class FaultyDisk implements Disk {
     }
 
     private <T> T locked(java.util.function.Supplier<T> task) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return task.get();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -206,9 +206,8 @@ public final class FaultyDisk implements Disk {
     }
 
     private void before(Operation operation, Path path) throws IOException {
-        lock.lock();
-        try {
-            long left = TimeUnit.SECONDS.toNanos(LONGEST_STALL_SECONDS);
+        synchronized (lock) {
+            long end = environment.nanoTime() + TimeUnit.SECONDS.toNanos(LONGEST_STALL_SECONDS);
             if (operation == Operation.FORCE) {
                 forces.merge(path, 1, Integer::sum);
                 if (trigger != null
@@ -225,10 +224,11 @@ public final class FaultyDisk implements Disk {
                     hanging.put(me, path);
                 }
                 while (hanging.containsKey(me) && isStalled(operation, path)) {
-                    left = changed.awaitNanos(left);
+                    long left = end - environment.nanoTime();
                     if (left <= 0) {
                         throw new IOException("a test has let an operation hang for " + LONGEST_STALL_SECONDS + " s");
                     }
+                    environment.waitOn(lock, left);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -242,8 +242,6 @@ public final class FaultyDisk implements Disk {
                     throw new IOException(failure.error);
                 }
             }
-        } finally {
-            lock.unlock();
         }
     }
 

@@ -121,6 +121,11 @@ public final class Simulator implements AutoCloseable {
         return current.process;
     }
 
+    /** Returns the name of the thread that runs. */
+    public String currentThreadName() {
+        return current.name();
+    }
+
     /** Lets this time pass for the calling thread. An interrupt stays pending. */
     public void sleep(Duration time) {
         long endNanos = nowNanos + TimeUnit.NANOSECONDS.convert(time);

@@ -4,26 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
-import dev.handover.Tier;
+import dev.handover.TestEnvironment;
 import dev.handover.replication.InMemoryConfigurationStore;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import dev.handover.replication.SiteStatus.State;
 import dev.handover.replication.TwoSites;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A site that has to give way follows after one start, although its configuration store does not answer at first. */
+@Simulated
 @Timeout(180)
-@Tag(Tier.SYSTEM)
 class SiteReturnTest {
     private static final GroupId MORE = GroupId.of("more");
 
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
     private static void loseHomeAndTakeOver(TwoSites sites) throws Exception {
         sites.startBoth();
@@ -60,7 +59,7 @@ class SiteReturnTest {
     @Test
     void shouldFollowIfTheStoreStartsLastAndTheNodeHasRestartedBefore() throws Exception {
         try (TwoSites sites = new TwoSites(directory, 1)) {
-            sites.homeStore = new InMemoryConfigurationStore();
+            sites.homeStore = new InMemoryConfigurationStore(TestEnvironment.current());
             loseHomeAndTakeOver(sites);
             sites.homeStore.reachable(false);
 
@@ -77,7 +76,7 @@ class SiteReturnTest {
     @Test
     void shouldRememberThatAPersonHasGivenTheCopyUp() throws Exception {
         try (TwoSites sites = new TwoSites(directory, 1)) {
-            sites.homeStore = new InMemoryConfigurationStore();
+            sites.homeStore = new InMemoryConfigurationStore(TestEnvironment.current());
             sites.startBoth();
             sites.insist(sites.home, true, "switch");
             sites.write("b1", "new");

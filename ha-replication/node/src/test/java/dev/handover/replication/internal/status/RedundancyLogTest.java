@@ -9,17 +9,17 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Redundancy;
-import dev.handover.Tier;
+import dev.handover.replication.Simulated;
 import dev.handover.replication.TestCluster;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
+@Simulated
 class RedundancyLogTest {
     private static final String LABEL = "[redundancy-log c]";
 
@@ -98,7 +98,6 @@ class RedundancyLogTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldWarnInAClusterOnlyWhenANodeIsLost() throws Exception {
         try (TestCluster cluster = new TestCluster()) {
             cluster.startInSync("quiet-a", "quiet-b", "quiet-c").forEach(TestCluster.Running::events);
