@@ -175,11 +175,12 @@ final class Faults {
     private void slowLink(Machine machine) {
         Machine other = anyMachine();
         Duration delay = Duration.ofMillis(world.random.nextInt(5, 150));
+        Duration usual = machine.site == other.site ? world.plan.networkDelay() : world.siteDelay;
         during(
                 Kind.SILENCE,
                 List.of(machine, other),
                 () -> world.network.delay(machine.host, other.host, delay),
-                () -> world.network.delay(machine.host, other.host, world.plan.networkDelay()));
+                () -> world.network.delay(machine.host, other.host, usual));
     }
 
     private void slowDisk(Machine machine) {

@@ -7,6 +7,7 @@ import dev.handover.Role;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.SiteStatus;
 import dev.handover.replication.StateMachine;
 import dev.handover.shared.SharedState;
 import dev.handover.testkit.internal.SimulatedProcess;
@@ -112,6 +113,9 @@ final class Instance {
                 .dataDirectory(root.resolve(Machine.DATA));
         world.plan.apply(builder);
         machine.site.settings.forEach(setting -> setting.accept(builder));
+        if (machine.site.archive != null) {
+            builder.archive(machine.site.archive.settings(process));
+        }
         node = builder.start();
         if (world.groups.contains(SHARED)) {
             StateMachine state = SharedState.stateMachine();
@@ -177,6 +181,13 @@ final class Instance {
 
     /** Returns whether all replicas of this node are in sync by their own knowledge. */
     boolean isInSync() {
+        if (runs() && machine.site.follows) {
+            return logs.stream()
+                    .map(log -> node.siteStatus(log.group()).orElseThrow())
+                    .allMatch(status -> status.state() == SiteStatus.State.FOLLOWS
+                            && status.isCurrent()
+                            && status.age().toMillis() < 1500);
+        }
         return runs()
                 && statuses().stream()
                         .allMatch(status -> (status.role() == Role.LEADER || status.role() == Role.FOLLOWER)

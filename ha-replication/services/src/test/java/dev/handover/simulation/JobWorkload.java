@@ -41,7 +41,13 @@ final class JobWorkload implements Workload {
         }
         Confirmed mine = new Confirmed(instance, leading.epoch());
         world.counts.add("leader confirmed");
-        world.check(mine.epoch > before.epoch || mine.equals(before), () -> mine + " is believed after " + before);
+        Site site = instance.machine.site;
+        world.check(!site.hasFollowedSince(began), () -> mine + " is believed, although its site follows");
+        world.check(
+                mine.epoch > before.epoch
+                        || mine.equals(before)
+                        || site.overruled && before.instance.machine.site != site,
+                () -> mine + " is believed after " + before);
         if (mine.epoch > newest.epoch) {
             newest = mine;
         }

@@ -6,8 +6,8 @@ import dev.handover.replication.GroupStatus;
 import dev.handover.shared.SharedLimit;
 import dev.handover.simulation.Disturbances.Kind;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.ArrayDeque;
+import java.util.Deque;
 
 /** A strict limit holds in every state of every instance. An ordinary one gives at most twice as much during faults. */
 final class LimitWorkload implements Workload {
@@ -16,10 +16,11 @@ final class LimitWorkload implements Workload {
     private static final int WINDOW_SECONDS = 10;
     private static final long WINDOW_NANOS = Duration.ofSeconds(WINDOW_SECONDS).toNanos();
 
+    private record Permit(long nanos, Site site) {}
+
     private final World world;
     private final boolean strict;
-    private final List<Long> givenNanos = new ArrayList<>();
-    private int firstInWindow;
+    private final Deque<Permit> window = new ArrayDeque<>();
     private boolean givenAtEnd;
 
     LimitWorkload(World world) {
@@ -47,22 +48,35 @@ final class LimitWorkload implements Workload {
 
     private void given(Instance instance) {
         long now = world.now();
-        givenNanos.add(now);
+        window.add(new Permit(now, instance.machine.site));
         world.counts.add(strict ? "strict permit" : "permit");
         world.transcript.note("permit");
         givenAtEnd |= world.mustServe(instance, now);
         checkKnowledge(instance);
-        while (givenNanos.get(firstInWindow) <= now - WINDOW_NANOS) {
-            firstInWindow++;
+        while (window.getFirst().nanos <= now - WINDOW_NANOS) {
+            window.removeFirst();
         }
+        Site site = instance.machine.site;
+        world.check(
+                !strict || !site.hasFollowedSince(now),
+                () -> instance + " gives a strict permit, although its site follows");
+        boolean disturbed = world.disturbances.anyBetween(now - 2 * WINDOW_NANOS, now);
+        checkSum("site", window.stream().filter(permit -> permit.site == site).count(), disturbed);
+        // Sites that do not hear each other each give the whole limit, a strict one only after a take-over.
+        if (!disturbed || strict && !world.disturbances.lossSince(now - WINDOW_NANOS)) {
+            checkSum("world", window.size(), disturbed);
+        }
+    }
+
+    private void checkSum(String place, long given, boolean disturbed) {
         // Each instance can have given the only permit, and those of the 200 ms until it notices a fault.
         int instances = world.machines().size();
-        boolean disturbed = world.disturbances.anyBetween(now - 2 * WINDOW_NANOS, now) || world.sites.size() > 1;
         int whole = PERMITS * WINDOW_SECONDS;
         int most = whole * 101 / 100 + 2 * instances + (!disturbed ? 0 : strict ? instances * PERMITS / 4 : whole);
-        int given = givenNanos.size() - firstInWindow;
         world.check(
-                given <= most, () -> given + " permits of a limit of " + whole + " in ten seconds; strict: " + strict);
+                given <= most,
+                () -> given + " permits of a limit of " + whole + " in ten seconds in one " + place + "; strict: "
+                        + strict);
     }
 
     /** What an instance does not know is not taken for free. */

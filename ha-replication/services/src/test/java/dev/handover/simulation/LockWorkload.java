@@ -88,11 +88,12 @@ final class LockWorkload implements Workload {
     private void compare(Owner earlier, Owner later) {
         world.check(earlier.token != later.token, () -> earlier + " and " + later + " have the same token");
         world.check(
-                earlier.token < later.token || earlier.gotNanos >= later.askedNanos,
+                earlier.token < later.token || earlier.gotNanos >= later.askedNanos || isOverruled(later, earlier),
                 () -> "tokens go back: " + later + " after " + earlier);
         if (earlier.closed
                 || !earlier.name.equals(later.name)
                 || earlier.token > later.token
+                || isOverruled(earlier, later)
                 || !earlier.instance.runs()) {
             return;
         }
@@ -104,6 +105,12 @@ final class LockWorkload implements Workload {
                 () -> later + " has the lock, while isValid() of " + earlier + " has not returned false yet");
     }
 
+    /** After a take-over, both sites serve until they reach each other. Only a fence tells their owners apart. */
+    private static boolean isOverruled(Owner owner, Owner by) {
+        Site site = owner.instance.machine.site;
+        return site.overruled && site != by.instance.machine.site;
+    }
+
     private boolean mayBeSilent(Owner owner) {
         return world.disturbances.any(Kind.SILENCE, owner.instance.machine, world.now() - SILENCE_NANOS, world.now())
                 || world.disturbances.lossSince(owner.askedNanos);
@@ -113,6 +120,7 @@ final class LockWorkload implements Workload {
     private boolean checkValid(Owner owner, SharedLock lock) {
         Owner next = owners.stream()
                 .filter(other -> other.name.equals(owner.name) && other.token > owner.token)
+                .filter(other -> !isOverruled(owner, other))
                 .findFirst()
                 .orElse(null);
         owner.checksSinceNanos = world.now();

@@ -54,6 +54,8 @@ final class OutboxWorkload implements Workload {
     }
 
     private void send(Instance instance, List<Outbox.Message> messages) throws IOException, InterruptedException {
+        Site site = instance.machine.site;
+        world.check(!site.hasFollowedSince(world.now()), () -> instance + " delivers, although its site follows");
         for (Outbox.Message message : messages) {
             int dice = world.isQuiet() ? 99 : instance.random.nextInt(100);
             if (dice == 0) {
@@ -62,7 +64,9 @@ final class OutboxWorkload implements Workload {
                 instance.process.sleep(
                         Duration.ofMillis(instance.random.nextInt(700)).toNanos());
             }
-            if (instance.process.isAlive()) {
+            // The receiver rightly drops what a site sends that was taken over from.
+            boolean fenced = site.overruled && receivedById.higherKey(message.id()) != null;
+            if (instance.process.isAlive() && !fenced) {
                 receive(message.id(), MailMachine.decode(message.payload()));
             }
         }

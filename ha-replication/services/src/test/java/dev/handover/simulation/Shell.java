@@ -77,6 +77,19 @@ final class Shell {
         return attempt(command).orFail();
     }
 
+    /** Runs a command again and again until it returns a value, at most for the time of a recovery. */
+    void repeat(Command<?> command) {
+        Exception[] failure = {null};
+        world.await(World.RECOVERY, () -> "a command succeeds: " + failure[0] + world.describe(), () -> {
+            Exit<?> exit = attempt(command);
+            failure[0] = exit.failure;
+            if (exit.value == null) {
+                world.sleep(700);
+            }
+            return exit.value != null;
+        });
+    }
+
     <T> Exit<T> attempt(Command<T> command) {
         return attempt(command, Duration.ZERO);
     }

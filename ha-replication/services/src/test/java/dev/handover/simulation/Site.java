@@ -18,6 +18,19 @@ final class Site {
     /** Whether this site copies from another one, and therefore refuses writes. */
     boolean follows;
 
+    /** Since when all nodes of a following site know that it follows; the largest value while the sites change. */
+    long followsSinceNanos;
+
+    /** Whether the other site is taking over or has done so, and this one may still serve. */
+    boolean overruled;
+
+    /** Where its nodes archive; null if they do not. */
+    ArchiveVolume archive;
+
+    boolean hasFollowedSince(long nanos) {
+        return follows && followsSinceNanos <= nanos;
+    }
+
     static String addresses(List<Machine> machines) {
         return machines.stream()
                 .map(machine -> machine.name + "=" + machine.host + ":" + Machine.PORT)

@@ -46,6 +46,9 @@ final class World implements AutoCloseable {
     final List<Workload> workloads = new ArrayList<>();
     final SortedSet<GroupId> groups = new TreeSet<>();
 
+    /** The mean delay of messages between two sites. */
+    Duration siteDelay = Duration.ZERO;
+
     private final Procedure procedure;
     private long mustServeFromNanos = Long.MAX_VALUE;
     private long losesNoRequestFromNanos = Long.MAX_VALUE;
@@ -173,8 +176,8 @@ final class World implements AutoCloseable {
                         && instance.isInSync()
                         && instance.node.voterStatus().orElseThrow().missing().isEmpty()
                         && instance.statuses().stream()
-                                .allMatch(status ->
-                                        status.configuration().inSync().size()
+                                .allMatch(status -> instance.machine.site.follows
+                                        || status.configuration().inSync().size()
                                                 >= instance.machine.site.machines.size()));
     }
 
@@ -235,9 +238,14 @@ final class World implements AutoCloseable {
         return quiet;
     }
 
+    /** Returns whether the last fault was long over at this time. */
+    boolean isCalmSince(long nanos) {
+        return nanos >= mustServeFromNanos;
+    }
+
     /** Returns whether a call that began at this time on this instance must succeed. */
     boolean mustServe(Instance instance, long beganNanos) {
-        return beganNanos >= mustServeFromNanos && !instance.machine.site.follows;
+        return isCalmSince(beganNanos) && !instance.machine.site.follows;
     }
 
     void callEnded(Instance instance, String what, long beganNanos, HandoverException failure) {
