@@ -77,6 +77,26 @@ public record Report(Site site, @Nullable Copy copy, boolean serves, long partin
         return new Report(Site.of(second, configuration), null, false, -1);
     }
 
+    /** Returns this report with the age that is still proven of its copy so much later. */
+    Report after(long millis) {
+        if (copy == null || copy.ageMillis < 0) {
+            return this;
+        }
+        Copy older = new Copy(
+                copy.logId,
+                copy.lastIndex,
+                copy.lastEpoch,
+                copy.timestamp,
+                copy.commitIndex,
+                copy.settled,
+                copy.mayLead,
+                copy.storeAnswers,
+                copy.minInSync,
+                copy.ageMillis + millis,
+                copy.silentMillis);
+        return new Report(site, older, serves, parting, blocked);
+    }
+
     /** Returns the turn of the site's configuration. */
     public long turn() {
         return Turns.of(site.epoch);

@@ -135,10 +135,11 @@ public final class SiteLink {
                 !blocked().isEmpty());
     }
 
-    /** Returns the reports that nodes of the other site have sent within the last seconds. */
+    /** Returns the reports that nodes of the other site have sent within the last seconds, with present ages. */
     public Map<NodeId, Report> otherSite() {
         Map<NodeId, Report> reports = new TreeMap<>();
-        state.fresh(any -> true).forEach(heard -> reports.put(heard.node(), heard.report()));
+        state.fresh(any -> true)
+                .forEach(heard -> reports.put(heard.node(), heard.report().after(state.millisSince(heard.atNanos()))));
         return reports;
     }
 

@@ -48,6 +48,18 @@ class LogCopierTest {
         assertThatHomeKeepsItsCopy();
     }
 
+    @Test
+    void shouldLetTheAgeOfACopyGrowOnTheLeadingSiteWhileTheLinkIsCut() {
+        world.begin();
+        world.cutLink();
+
+        world.pass(1000);
+
+        assertThat(world.home.nodes.get(0).link.otherSite().values())
+                .isNotEmpty()
+                .allMatch(report -> report.copy().ageMillis() >= 1000);
+    }
+
     /** Home gives the group away, the replicas that hold its end are lost, and one that was behind takes over. */
     private void takeOverWithAnOldCopy() {
         world.begin();
