@@ -130,7 +130,7 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
      */
     public static <M extends StateMachine> InMemoryCluster<M> start(
             int nodes, Supplier<M> machines, Consumer<HaNode.Builder> settings) {
-        return launchAll(new InMemoryCluster<>(nodes, machines, settings, RealTimeHosts::new));
+        return startOn(RealTimeHosts::new, nodes, machines, settings);
     }
 
     /**
@@ -148,10 +148,12 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
     /** Starts a cluster on simulated time with other settings, see {@link #simulate(long, int, Supplier)}. */
     public static <M extends StateMachine> InMemoryCluster<M> simulate(
             long seed, int nodes, Supplier<M> machines, Consumer<HaNode.Builder> settings) {
-        return launchAll(new InMemoryCluster<>(nodes, machines, settings, () -> new SimulatedHosts(seed)));
+        return startOn(() -> SimulatedHosts.withSeed(seed), nodes, machines, settings);
     }
 
-    private static <M extends StateMachine> InMemoryCluster<M> launchAll(InMemoryCluster<M> cluster) {
+    static <M extends StateMachine> InMemoryCluster<M> startOn(
+            Supplier<Hosts> hosts, int nodes, Supplier<M> machines, Consumer<HaNode.Builder> settings) {
+        InMemoryCluster<M> cluster = new InMemoryCluster<>(nodes, machines, settings, hosts);
         try {
             for (String name : cluster.names) {
                 cluster.launch(name);

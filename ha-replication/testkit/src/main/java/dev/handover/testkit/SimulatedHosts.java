@@ -23,13 +23,25 @@ final class SimulatedHosts implements Hosts {
     private static final StorageOptions STORAGE = new StorageOptions(256 << 10, 0);
 
     private final Simulator simulator;
+    private final boolean ownsSimulator;
     private final SimulatedNetwork network;
     private final Map<String, SimulatedDisk> disks = new HashMap<>();
     private final Map<String, SimulatedProcess> processes = new HashMap<>();
 
-    SimulatedHosts(long seed) {
-        simulator = new Simulator(seed);
+    private SimulatedHosts(Simulator simulator, boolean ownsSimulator) {
+        this.simulator = simulator;
+        this.ownsSimulator = ownsSimulator;
         network = new SimulatedNetwork(simulator, NETWORK_DELAY);
+    }
+
+    /** Returns hosts with a simulator of their own. */
+    static SimulatedHosts withSeed(long seed) {
+        return new SimulatedHosts(new Simulator(seed), true);
+    }
+
+    /** Returns hosts in a simulator that the caller closes. */
+    static SimulatedHosts in(Simulator simulator) {
+        return new SimulatedHosts(simulator, false);
     }
 
     @Override
@@ -80,6 +92,8 @@ final class SimulatedHosts implements Hosts {
 
     @Override
     public void close() {
-        simulator.close();
+        if (ownsSimulator) {
+            simulator.close();
+        }
     }
 }
