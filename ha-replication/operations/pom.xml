@@ -15,7 +15,7 @@
 
   <properties>
     <handover.module>dev.handover.ops</handover.module>
-    <handover.test.jvms>3</handover.test.jvms>
+    <handover.test.jvms>1</handover.test.jvms>
   </properties>
 
   <dependencies>

@@ -3,6 +3,7 @@ package dev.handover.archive;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.TestEnvironment;
 import dev.handover.archive.internal.format.ArchiveAge;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveManifest;
@@ -11,7 +12,6 @@ import dev.handover.archive.internal.format.ArchiveName;
 import dev.handover.archive.internal.format.EntryWriter;
 import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectWriter;
-import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.replication.storage.SnapshotInfo;
@@ -72,13 +72,13 @@ public final class RestoreTestArchive implements ArchiveStore {
     public RestoreTestArchive(ArchiveKeys keys, UUID lineage) {
         this.keys = keys;
         this.lineage = lineage;
-        writer = new ObjectWriter(Environment.SYSTEM, this, KeyRing.of(keys), GROUP, lineage, NodeId.of("b"));
+        writer = new ObjectWriter(TestEnvironment.current(), this, KeyRing.of(keys), GROUP, lineage, NodeId.of("b"));
     }
 
     /** Objects are told apart by the millisecond in which they were made. */
     public static void awaitNextMillisecond() {
-        long now = System.currentTimeMillis();
-        Await.until("the next millisecond", () -> System.currentTimeMillis() > now);
+        long now = TestEnvironment.current().currentTimeMillis();
+        Await.until("the next millisecond", () -> TestEnvironment.current().currentTimeMillis() > now);
     }
 
     /** Of which a new epoch begins with every tenth entry. */

@@ -7,7 +7,8 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.HandoverException;
 import dev.handover.NodeId;
-import dev.handover.Tier;
+import dev.handover.TestEnvironment;
+import dev.handover.TestThread;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Range;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
@@ -16,11 +17,14 @@ import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.ArchiveStep;
+import dev.handover.internal.Environment;
 import dev.handover.replication.Command;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.InMemoryConfigurationStore;
 import dev.handover.replication.InMemoryNetwork;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.StateSnapshot;
 import dev.handover.replication.TestNodes;
@@ -43,22 +47,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real nodes that archive a group while it works. */
 @Timeout(120)
+@Simulated
 class ArchivedClusterTest {
     private static final GroupId GROUP = GroupId.of("orders");
     private static final int ROUNDS = Integer.getInteger("handover.archive.rounds", 4);
 
+    private final Environment environment = TestEnvironment.current();
     /** Counts. */
     private static final class Counter implements StateMachine {
         private final boolean takesSnapshots;
@@ -89,14 +92,13 @@ class ArchivedClusterTest {
     }
 
     private final MemoryStore store = new MemoryStore();
-    private final InMemoryConfigurationStore configurations = new InMemoryConfigurationStore();
-    private final InMemoryNetwork network = new InMemoryNetwork();
-    private final TestNodes disks = new TestNodes();
+    private final InMemoryConfigurationStore configurations = new InMemoryConfigurationStore(environment);
+    private final InMemoryNetwork network = new InMemoryNetwork(environment);
+    private final TestNodes disks = new TestNodes(environment);
     private final Map<String, HaNode> nodes = new TreeMap<>();
     private final Queue<HaEvent.Archive> events = new ConcurrentLinkedQueue<>();
 
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
     @AfterEach
     void close() {
@@ -131,7 +133,7 @@ class ArchivedClusterTest {
     }
 
     private ReplicatedLog start(String name) throws Exception {
-        return start(name, disks.inMemory(builder(name)).dataDirectory(Path.of("in-memory")), false);
+        return start(name, disks.inMemory(builder(name)).dataDirectory(SimulatedTests.directory()), false);
     }
 
     private ArchiveHistory history() throws IOException {
@@ -160,7 +162,6 @@ class ArchivedClusterTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldArchiveEveryAcknowledgedCommandOnceThoughUploadersAreKilled() throws Exception {
         for (String name : List.of("a", "b", "c")) {
             start(name);
@@ -261,7 +262,7 @@ class ArchivedClusterTest {
                         .dataDirectory(directory.resolve("data")),
                 false);
         nodes.remove("a").close();
-        ArchiveSettings settings = ArchiveSettings.of(ArchiveStores.open("file:" + archive));
+        ArchiveSettings settings = ArchiveSettings.of(FileArchiveStore.open(archive));
         ReplicatedLog log = start("a", builder("a", settings).dataDirectory(directory.resolve("data")), false);
         submit(log, 10);
         Await.until("an event says so", () -> !events.isEmpty());
@@ -319,7 +320,7 @@ class ArchivedClusterTest {
         AtomicLong acknowledged = new AtomicLong();
         ReplicatedLog log = nodes.get("a").log(GROUP).orElseThrow();
         CountDownLatch some = new CountDownLatch(100);
-        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
+        TestThread<Void> writer = TestThread.run(() -> {
             try {
                 while (true) {
                     log.submit("command".getBytes(StandardCharsets.UTF_8)).get(30, SECONDS);
@@ -328,18 +329,15 @@ class ArchivedClusterTest {
                 }
             } catch (ExecutionException e) {
                 assertThat(e.getCause()).isInstanceOf(HandoverException.class); // it is closed
-            } catch (InterruptedException | TimeoutException e) {
-                throw new AssertionError(e);
             }
         });
-        assertThat(some.await(30, SECONDS)).isTrue();
-        List<CompletableFuture<Void>> closed = nodes.values().stream()
-                .map(node -> CompletableFuture.runAsync(node::close))
-                .toList();
-        for (CompletableFuture<Void> one : closed) {
-            one.get(60, SECONDS);
+        Await.open("commands are acknowledged", some);
+        List<TestThread<Void>> closed =
+                nodes.values().stream().map(node -> TestThread.run(node::close)).toList();
+        for (TestThread<Void> one : closed) {
+            one.get();
         }
-        writer.get(30, SECONDS);
+        writer.get();
         nodes.clear();
         assertThat(archivedCommands(1, history().archivedTo())).hasSizeGreaterThanOrEqualTo(acknowledged.intValue());
     }
@@ -359,7 +357,7 @@ class ArchivedClusterTest {
     @ValueSource(booleans = {true, false})
     void shouldArchiveTheLastCommandsWhenTheOnlyNodeIsClosed(boolean closesLog) throws Exception {
         HaNode.Builder builder = disks.inMemory(builder("a"))
-                .dataDirectory(Path.of("in-memory"))
+                .dataDirectory(SimulatedTests.directory())
                 .archive(ArchiveSettings.of(store).withInterval(Duration.ofHours(1)));
         ReplicatedLog log = start("a", builder, false);
         Await.until(

@@ -7,11 +7,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.NodeId;
+import dev.handover.TestEnvironment;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.InMemoryConfigurationStore;
 import dev.handover.replication.InMemoryNetwork;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import dev.handover.replication.recovery.GroupRemoval;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,18 +25,18 @@ import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A node with an empty disk and an empty configuration store finds out whether its group is new, or was lost. */
 @Timeout(120)
+@Simulated
 class NewGroupTest {
     private static final Duration LONG = Duration.ofSeconds(20);
 
-    @TempDir
-    Path data;
+    private final Environment environment = TestEnvironment.current();
+    private final Path data = SimulatedTests.directory();
 
-    private final InMemoryConfigurationStore zooKeeper = new InMemoryConfigurationStore();
-    private final InMemoryNetwork network = new InMemoryNetwork();
+    private final InMemoryConfigurationStore zooKeeper = new InMemoryConfigurationStore(environment);
+    private final InMemoryNetwork network = new InMemoryNetwork(environment);
     private final RestoreTestArchive archive = new RestoreTestArchive(ArchiveKeys.none());
 
     @AfterEach

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.Tier;
+import dev.handover.TestEnvironment;
+import dev.handover.TestThread;
 import dev.handover.continuity.internal.audit.DrillRecords;
 import dev.handover.continuity.internal.audit.Failover;
 import dev.handover.continuity.internal.audit.Failover.Measured;
@@ -13,6 +14,7 @@ import dev.handover.continuity.internal.drill.DrillStore;
 import dev.handover.coordination.InMemoryRecords;
 import dev.handover.coordination.RecordStore;
 import dev.handover.internal.Environment;
+import dev.handover.replication.Simulated;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,15 +25,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Weeks pass, and the nodes of a cluster look now and then whether a drill is due. */
 @Timeout(60)
-@Tag(Tier.SYSTEM)
+@Simulated
 class DrillScheduleTest {
     private static final NodeId A = NodeId.of("a");
     private static final NodeId B = NodeId.of("b");
@@ -42,9 +42,10 @@ class DrillScheduleTest {
     private static final Duration WEEK = Duration.ofDays(7);
     private static final EvidenceScope SCOPE = EvidenceScope.of("shop");
 
-    private final ExecutorService executor = Executors.newSingleThreadExecutor();
-    private final RecordStore records = new InMemoryRecords(executor).connect(() -> true);
-    private final DrillStore store = new DrillStore(Environment.SYSTEM, records, null);
+    private final Environment environment = TestEnvironment.current();
+    private final ExecutorService executor = environment.newPool("store", 1, Duration.ofMinutes(1));
+    private final RecordStore records = new InMemoryRecords(executor, environment).connect(() -> true);
+    private final DrillStore store = new DrillStore(environment, records, null);
     private final Map<GroupId, NodeId> leaders = new ConcurrentHashMap<>(Map.of(BILLING, A, ORDERS, A, STOCK, B));
     private final Map<GroupId, NodeId> missing = new ConcurrentHashMap<>();
     private final List<GroupId> drilled = new ArrayList<>();
@@ -95,19 +96,17 @@ class DrillScheduleTest {
                     node,
                     node.equals(A) ? B : A,
                     drilled.size() + 1,
-                    Instant.ofEpochMilli(System.currentTimeMillis()),
+                    Instant.ofEpochMilli(environment.currentTimeMillis()),
                     new Measured(null, 1L, 16_000, 5, 0),
                     "",
                     B);
-            return CompletableFuture.supplyAsync(() -> {
-                try {
-                    store.append(
-                            "failover " + drilled.size(), new FailoverFields(SCOPE).fields(failover, store.trail()));
-                    return "";
-                } catch (Exception e) {
-                    throw new AssertionError(e);
-                }
-            });
+            return TestThread.call(() -> {
+                        store.append(
+                                "failover " + drilled.size(),
+                                new FailoverFields(SCOPE).fields(failover, store.trail()));
+                        return "";
+                    })
+                    .result();
         }
 
         @Override
@@ -129,9 +128,9 @@ class DrillScheduleTest {
     /** As it is when the process of a node has just begun. */
     private DrillSchedule started(NodeId node, String window) {
         Host host = new Host(node);
-        Drills drills = new Drills(Environment.SYSTEM, records, SCOPE, host, DrillOptions.DEFAULTS, Optional::empty);
+        Drills drills = new Drills(environment, records, SCOPE, host, DrillOptions.DEFAULTS, Optional::empty);
         opened.add(drills);
-        return new DrillSchedule(Environment.SYSTEM, drills, store, host, DrillWindow.parse(window));
+        return new DrillSchedule(environment, drills, store, host, DrillWindow.parse(window));
     }
 
     @Test

@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.Tier;
+import dev.handover.TestEnvironment;
+import dev.handover.TestThread;
 import dev.handover.continuity.DrillReport.Outcome;
 import dev.handover.continuity.internal.action.ActionLedger;
 import dev.handover.continuity.internal.action.ActionRun;
@@ -22,6 +23,7 @@ import dev.handover.continuity.internal.drill.DrillStore;
 import dev.handover.coordination.InMemoryRecords;
 import dev.handover.coordination.RecordStore;
 import dev.handover.internal.Environment;
+import dev.handover.replication.Simulated;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,17 +33,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** An operator does drills with a node whose group does what the test says. */
 @Timeout(60)
-@Tag(Tier.SYSTEM)
+@Simulated
 class DrillsTest {
     private static final GroupId GROUP = GroupId.of("orders");
     private static final NodeId A = NodeId.of("a");
@@ -50,11 +49,12 @@ class DrillsTest {
     private static final EvidenceScope SCOPE = new EvidenceScope(
             "shop", "", group -> "", null, Targets.NONE.with(Failure.HAND_OVER, Duration.ofSeconds(2)));
 
-    private final ExecutorService executor = Executors.newSingleThreadExecutor();
-    private final InMemoryRecords stored = new InMemoryRecords(executor);
+    private final Environment environment = TestEnvironment.current();
+    private final ExecutorService executor = environment.newPool("store", 1, Duration.ofMinutes(1));
+    private final InMemoryRecords stored = new InMemoryRecords(executor, environment);
     private volatile boolean isReachable = true;
     private final RecordStore records = stored.connect(() -> isReachable);
-    private final DrillStore store = new DrillStore(Environment.SYSTEM, records, null);
+    private final DrillStore store = new DrillStore(environment, records, null);
     private final List<Drills> opened = new ArrayList<>();
 
     @AfterEach
@@ -106,17 +106,14 @@ class DrillsTest {
 
         /** What the recorder of another node does. */
         private CompletableFuture<String> fail(Failure failure) {
-            return CompletableFuture.supplyAsync(() -> {
-                try {
-                    AuditTrail trail = store.trail();
-                    Failover failover = new Failover(
-                            failure, false, GROUP, A, B, 5, Instant.ofEpochMilli(2_000_000), measured, "", B);
-                    store.append("failover", new FailoverFields(SCOPE).fields(failover, trail));
-                    return "";
-                } catch (Exception e) {
-                    throw new AssertionError(e);
-                }
-            });
+            return TestThread.call(() -> {
+                        AuditTrail trail = store.trail();
+                        Failover failover = new Failover(
+                                failure, false, GROUP, A, B, 5, Instant.ofEpochMilli(2_000_000), measured, "", B);
+                        store.append("failover", new FailoverFields(SCOPE).fields(failover, trail));
+                        return "";
+                    })
+                    .result();
         }
 
         @Override
@@ -144,13 +141,13 @@ class DrillsTest {
     }
 
     private Drills drills(Host host, DrillOptions options) {
-        Drills drills = new Drills(Environment.SYSTEM, records, SCOPE, host, options, Optional::empty);
+        Drills drills = new Drills(environment, records, SCOPE, host, options, Optional::empty);
         opened.add(drills);
         return drills;
     }
 
     private static <T> T get(CompletableFuture<T> future) throws Exception {
-        return future.get(30, TimeUnit.SECONDS);
+        return Await.get(future);
     }
 
     private static void assertRefused(CompletableFuture<?> drill, String reason) {
@@ -168,7 +165,7 @@ class DrillsTest {
 
     @Test
     void shouldAcknowledgeAnActionThatFailedTwice() throws Exception {
-        ActionStore actions = new ActionStore(Environment.SYSTEM, B, records, SCOPE);
+        ActionStore actions = new ActionStore(environment, B, records, SCOPE);
         for (String id : List.of("first", "second")) {
             ActionReport report = new ActionReport(
                     "recycle", Trouble.Kind.STORE, "", id, B, Instant.EPOCH, ActionReport.Outcome.FAILED, "");
@@ -176,11 +173,11 @@ class DrillsTest {
             runs.add(new ActionRun(id, report, 1, true));
             actions.change(ledger -> new ActionLedger(runs, List.of()));
         }
-        assertThat(Continuity.read(records).get().blockedActions()).hasSize(1);
+        assertThat(get(Continuity.read(records)).blockedActions()).hasSize(1);
 
-        drills(new Host(A)).acknowledge("operator", "the pool was too small").get();
+        get(drills(new Host(A)).acknowledge("operator", "the pool was too small"));
 
-        assertThat(Continuity.read(records).get().blockedActions()).isEmpty();
+        assertThat(get(Continuity.read(records)).blockedActions()).isEmpty();
         assertThat(store.trail().export()).contains("actions acknowledged", "the pool was too small");
     }
 
@@ -373,7 +370,7 @@ class DrillsTest {
         Host host = new Host(A);
         DrillWindow window = DrillWindow.parse("TUE-THU 10:00-16:00 UTC");
         Drills drills = drills(host);
-        DrillSchedule schedule = new DrillSchedule(Environment.SYSTEM, drills, store, host, window);
+        DrillSchedule schedule = new DrillSchedule(environment, drills, store, host, window);
         Instant tuesday = Instant.parse("2031-05-06T10:00:00Z");
 
         assertThat(schedule.look(tuesday.minusSeconds(1))).isFalse();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.Role;
-import dev.handover.Tier;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Drills;
 import dev.handover.event.HaEvent;
@@ -13,12 +12,12 @@ import dev.handover.replication.TestCluster.Running;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** One switch stops what a cluster does for convenience, and never what keeps it available. */
 @Timeout(120)
+@Simulated
 class AutomaticActionsTest {
     private final TestCluster cluster = new TestCluster();
     /** In which nothing is stopped. */
@@ -46,7 +45,6 @@ class AutomaticActionsTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldNotTransferToAPreferredLeaderButDrainAndFailOver() throws Exception {
         Running a = start(cluster, "a", 0);
         start(other, "a", 0);

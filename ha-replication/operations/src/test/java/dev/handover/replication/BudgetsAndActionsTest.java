@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.ProjectFiles;
 import dev.handover.Role;
+import dev.handover.TestEnvironment;
 import dev.handover.Tier;
 import dev.handover.continuity.ActionReport.Outcome;
 import dev.handover.continuity.Continuity;
@@ -16,6 +17,7 @@ import dev.handover.continuity.Targets;
 import dev.handover.continuity.Trouble;
 import dev.handover.event.HaEvent;
 import dev.handover.guard.Guard;
+import dev.handover.internal.Environment;
 import dev.handover.metrics.HandoverMetrics;
 import dev.handover.ops.OpsItem;
 import dev.handover.ops.OpsModel;
@@ -42,11 +44,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** The program of the manual's page, on nodes whose wall clock is moved by hand. */
 @Timeout(120)
 @Tag(Tier.SYSTEM)
+@Simulated
 class BudgetsAndActionsTest {
+    private final Environment environment = TestEnvironment.current();
     private static Method install;
 
     private final TestCluster cluster = new TestCluster();
-    private final AtomicLong millis = new AtomicLong(System.currentTimeMillis());
+    private final AtomicLong millis = new AtomicLong(environment.currentTimeMillis());
     private final Guard database = Guard.named("db").build();
     private final List<String> done = new CopyOnWriteArrayList<>();
 

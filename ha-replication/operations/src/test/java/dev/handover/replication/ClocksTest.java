@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.NodeId;
-import dev.handover.Tier;
+import dev.handover.TestEnvironment;
 import dev.handover.continuity.ClockCheck;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.DrillKind;
+import dev.handover.internal.Environment;
 import dev.handover.metrics.HandoverMetrics;
 import dev.handover.ops.OpsItem;
 import dev.handover.ops.OpsModel;
@@ -18,15 +19,16 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** One node's clock is wrong: it is named, also by itself, until it is right again. */
 @Timeout(120)
+@Simulated
 class ClocksTest {
     private static final List<NodeId> NODES = List.of(NodeId.of("a"), NodeId.of("b"));
 
+    private final Environment environment = TestEnvironment.current();
     private final TestCluster cluster = new TestCluster();
     private final AtomicLong aheadMillis = new AtomicLong(Duration.ofHours(3).toMillis());
 
@@ -42,10 +44,9 @@ class ClocksTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldNameTheNodeWhoseClockIsWrongUntilItIsRight() throws Exception {
         HaNode a = start("a");
-        cluster.settings = builder -> builder.wallClock(() -> System.currentTimeMillis() + aheadMillis.get());
+        cluster.settings = builder -> builder.wallClock(() -> environment.currentTimeMillis() + aheadMillis.get());
         HaNode b = start("b");
         Await.until("b knows", () -> !Continuity.of(b).clocks().wrong().isEmpty());
 

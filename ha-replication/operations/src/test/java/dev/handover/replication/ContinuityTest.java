@@ -9,8 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Redundancy;
-import dev.handover.Registration;
-import dev.handover.Tier;
+import dev.handover.TestEnvironment;
 import dev.handover.continuity.Clue;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Failure;
@@ -20,10 +19,7 @@ import dev.handover.continuity.Targets;
 import dev.handover.continuity.Trouble;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.TakeOverStep;
-import dev.handover.guard.BreakerSettings;
-import dev.handover.guard.Guard;
-import dev.handover.guard.GuardRefusedException;
-import dev.handover.guard.GuardRegistry;
+import dev.handover.internal.Environment;
 import dev.handover.metrics.HandoverMetrics;
 import dev.handover.ops.OpsItem;
 import dev.handover.ops.OpsModel;
@@ -34,16 +30,15 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What nodes observe beside a change of the leader, and tell each other. */
 @Timeout(120)
-@Tag(Tier.SYSTEM)
+@Simulated
 class ContinuityTest {
+    private final Environment environment = TestEnvironment.current();
     private final TestCluster cluster = new TestCluster();
 
     @AfterEach
@@ -116,7 +111,7 @@ class ContinuityTest {
     void shouldOpenOneIncidentForAKilledLeaderAndCloseItWhenAllReplicasAreBack() throws Exception {
         cluster.settings =
                 builder -> builder.continuityTargets(Targets.NONE.with(Failure.KILLED, Duration.ofSeconds(20)));
-        Instant begin = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+        Instant begin = environment.now().truncatedTo(ChronoUnit.MILLIS);
         HaNode c = cluster.startInSync("a", "b", "c").get(2).node();
         cluster.crash("a");
 
@@ -165,88 +160,13 @@ class ContinuityTest {
         assertCauses(c, Clue.Cause.STORE, Clue.Cause.PROCESS_ENDED);
     }
 
-    @Test
-    void shouldNameBothCausesOfABreakerThatOpensBesideAKilledLeader() throws Exception {
-        HaNode c = cluster.startInSync("a", "b", "c").get(2).node();
-        GuardRegistry guards = GuardRegistry.create();
-        Guard stock = Guard.named("stock")
-                .in(guards)
-                .circuitBreaker(new BreakerSettings(50, 100, null, 4, 2, 1, Duration.ofMillis(200)))
-                .build();
-        Runnable call = () -> {
-            throw new IllegalStateException("no connection");
-        };
-        try (OpsModel model = OpsModel.of(c)) {
-            Registration shown = model.guards(guards);
-            Await.until("the breaker opens", () -> {
-                fails(stock, call);
-                return stock.status().breaker().equals("open");
-            });
-            cluster.crash("a");
-
-            assertCauses(c, Clue.Cause.PROCESS_ENDED, Clue.Cause.SERVICE);
-            shown.close();
-        }
-    }
-
-    private static void assertCauses(HaNode node, Clue.Cause... causes) throws Exception {
+    static void assertCauses(HaNode node, Clue.Cause... causes) throws Exception {
         Await.until("the causes " + List.of(causes), () -> Continuity.of(node).incidents().stream()
                 .anyMatch(incident ->
                         incident.causes().stream().map(Clue::cause).toList().containsAll(List.of(causes))));
         assertThat(Continuity.of(node).incidents().get(0).causes())
                 .extracting(Clue::cause)
                 .containsExactlyInAnyOrder(causes);
-    }
-
-    @Test
-    void shouldTakeAnOpenBreakerForAnIncidentUntilItIsClosed() throws Exception {
-        HaNode a = cluster.startInSync("a").get(0).node();
-        AtomicBoolean works = new AtomicBoolean();
-        GuardRegistry guards = GuardRegistry.create();
-        Guard stock = Guard.named("stock")
-                .in(guards)
-                .circuitBreaker(new BreakerSettings(50, 100, null, 4, 2, 1, Duration.ofMillis(200)))
-                .build();
-        Runnable call = () -> {
-            if (!works.get()) {
-                throw new IllegalStateException("no connection");
-            }
-        };
-        try (OpsModel model = OpsModel.of(a)) {
-            Registration shown = model.guards(guards);
-            Await.until("the breaker opens", () -> {
-                fails(stock, call);
-                return stock.status().breaker().equals("open");
-            });
-            Await.until("an incident", () -> {
-                fails(stock, call); // also the probes, so that it stays open
-                return !Continuity.of(a).incidents().isEmpty();
-            });
-            Incident open = Continuity.of(a).incidents().get(0);
-            assertThat(open.isOpen()).isTrue();
-            assertThat(open.troubles()).singleElement().satisfies(trouble -> {
-                assertThat(trouble.kind()).isEqualTo(Trouble.Kind.BREAKER);
-                assertThat(trouble.subject()).isEqualTo("stock");
-            });
-
-            works.set(true);
-            Await.until(
-                    "the breaker closes",
-                    () -> !fails(stock, call) && stock.status().breaker().equals("closed"));
-            Await.until("the incident is over", () -> Continuity.of(a).incidents().stream()
-                    .noneMatch(Incident::isOpen));
-            assertThat(Continuity.of(a).incidents()).hasSize(1);
-            shown.close();
-        }
-    }
-
-    private static boolean fails(Guard guard, Runnable call) {
-        try {
-            guard.run(call);
-            return false;
-        } catch (IllegalStateException | GuardRefusedException e) {
-            return true;
-        }
     }
 
     private static void assertIsShown(HaNode node) {

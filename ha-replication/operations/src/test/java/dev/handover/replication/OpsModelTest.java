@@ -8,7 +8,8 @@ import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.Role;
-import dev.handover.Tier;
+import dev.handover.TestEnvironment;
+import dev.handover.internal.Environment;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.ops.OpsAction;
@@ -20,26 +21,26 @@ import dev.handover.ops.OpsLevel;
 import dev.handover.ops.OpsModel;
 import dev.handover.ops.OpsPage;
 import dev.handover.replication.TestCluster.Running;
+import dev.handover.testkit.internal.SimulatedProcess;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Beside the cluster of the tests; what it tests is {@code dev.handover.ops}. */
 @Timeout(60)
+@Simulated
 class OpsModelTest {
+    private final Environment environment = TestEnvironment.current();
     private final TestCluster cluster = new TestCluster();
     private final List<OpsModel> models = new ArrayList<>();
 
@@ -81,7 +82,6 @@ class OpsModelTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldSayNoAsLeaderWhileNobodyConfirmsIt() throws Exception {
         cluster.settings = builder -> builder.failureTimeout(Duration.ofSeconds(20)); // nobody is given up
         List<Running> nodes = cluster.startInSync("a", "b");
@@ -99,20 +99,14 @@ class OpsModelTest {
 
     @Test
     void shouldSayThatAHangingStateMachineIsNotAlive() throws Exception {
-        CountDownLatch hang = new CountDownLatch(1);
+        CompletableFuture<Boolean> hang = environment.newFuture();
         Running a = cluster.startInSync("a").get(0);
         OpsModel model = OpsModel.of(a.node(), Duration.ofMillis(200), Duration.ZERO);
         models.add(model);
         assertThat(get(model.health().live())).matches(Answer::ok);
-        a.log().read(Consistency.LOCAL, () -> {
-            try {
-                return hang.await(20, TimeUnit.SECONDS);
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-            }
-        });
+        a.log().read(Consistency.LOCAL, hang::join);
         assertThat(get(model.health().live()).ok()).isFalse();
-        hang.countDown();
+        hang.complete(true);
         Await.until("alive again", () -> Await.get(model.health().live()).ok());
         a.node().close();
         assertThat(get(model.health().live()).detail()).contains("was closed");
@@ -121,17 +115,11 @@ class OpsModelTest {
     /** In sync, for it holds all; but what it would answer is old. */
     @Test
     void shouldSayHowFarACopyIsBehindAndThatThisIsTooFar() throws Exception {
-        CountDownLatch hang = new CountDownLatch(1);
+        CompletableFuture<Boolean> hang = environment.newFuture();
         List<Running> nodes = cluster.startInSync("a", "b");
         OpsModel b = model(nodes.get(1));
         assertThat(get(b.health().inSync("g", 0))).matches(Answer::ok);
-        nodes.get(1).log().read(Consistency.LOCAL, () -> {
-            try {
-                return hang.await(20, TimeUnit.SECONDS);
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-            }
-        });
+        nodes.get(1).log().read(Consistency.LOCAL, hang::join);
         for (int i = 0; i < 3; i++) {
             nodes.get(0).log().submit(TestCluster.bytes("x")).get(20, TimeUnit.SECONDS);
         }
@@ -142,7 +130,7 @@ class OpsModelTest {
         Answer behind = get(b.health().inSync("g", 2));
         assertThat(behind.ok()).isFalse();
         assertThat(behind.detail()).contains(" entries behind, more than 2; ").contains("g/b follower");
-        hang.countDown();
+        hang.complete(true);
         Await.until(
                 "it has caught up", () -> Await.get(b.health().inSync("g", 0)).ok());
     }
@@ -245,18 +233,19 @@ class OpsModelTest {
                 .hasMessageContaining("no session");
         election.close();
         assertThat(model.snapshot().elections()).isEmpty();
-        assertThat(model.snapshot().at()).isBefore(Instant.now().plusSeconds(5));
+        assertThat(model.snapshot().at()).isBefore(environment.now().plusSeconds(5));
     }
 
     @Test
     void shouldEndItsThread() throws Exception {
         Running a = cluster.startInSync("a").get(0);
         OpsModel model = model(a);
+        SimulatedProcess process = (SimulatedProcess) environment;
+        assertThat(process.threadNames()).contains("a-ops");
         model.close();
         model.close();
         model.report(OpsLevel.OK, "note", "g", "after the end", null);
-        Await.until("the thread ends", () -> Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().equals("a-ops")));
+        Await.until("the thread ends", () -> !process.threadNames().contains("a-ops"));
     }
 
     @Test

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** How many copies there are is told as an event, in the status, and as meters. */
 @Timeout(120)
+@Simulated
 class RedundancyTest {
     private final TestCluster cluster = new TestCluster();
 
@@ -61,8 +62,7 @@ class RedundancyTest {
         Await.until("two are left", () -> a.log().status().redundancy().inSync().size() == 2);
         cluster.crash("b");
         Await.until("one is left", () -> a.log().status().redundancy().inSync().size() == 1);
-        cluster.start("c");
-        cluster.start("b");
+        cluster.startInSync("c", "b"); // one after the other, or one change may add both
         Await.until("all are back", () -> a.log().status().redundancy().level() == Redundancy.Level.FULL);
         Await.until("it is told", () -> told(a).size() >= 7);
 

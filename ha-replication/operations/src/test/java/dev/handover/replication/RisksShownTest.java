@@ -15,6 +15,7 @@ import java.util.function.ToDoubleFunction;
 import org.junit.jupiter.api.Test;
 
 /** The operations page and the metrics show the risks. */
+@Simulated
 class RisksShownTest {
     @Test
     void shouldShowTheWorstRiskFirstAndCountThemBySeverity() throws Exception {

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
+import dev.handover.TestEnvironment;
+import dev.handover.TestThread;
 import dev.handover.Tier;
 import dev.handover.harness.Program;
+import dev.handover.internal.Environment;
 import dev.handover.metrics.PrometheusMetrics;
 import dev.handover.ops.OpsItem;
 import dev.handover.ops.OpsModel;
@@ -17,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -25,15 +27,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Metrics and the operations page find the shared states and outboxes that their node joins later. */
 @Timeout(120)
+@Simulated
 class SharedStateShownTest {
     private static final GroupId GROUP = GroupId.of("shared");
 
-    @TempDir
-    Path directory;
+    private final Environment environment = TestEnvironment.current();
+    private final Path directory = SimulatedTests.directory();
 
     private VotingNodes nodes;
     private HaNode a;
@@ -68,14 +70,12 @@ class SharedStateShownTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldShowSizesAndOwnersOfLocks() throws Exception {
         SharedState here = SharedState.join(a);
         SharedState there = SharedState.join(nodes.node("b"));
         SharedLock other = there.tryLock("reports", Duration.ZERO);
         SharedLock own = here.tryLock("billing", Duration.ZERO);
-        FutureTask<SharedLock> waiting = new FutureTask<>(() -> there.tryLock("billing", Duration.ofMinutes(1)));
-        new Thread(waiting).start();
+        TestThread<SharedLock> waiting = TestThread.call(() -> there.tryLock("billing", Duration.ofMinutes(1)));
         there.map("prices").put("tea", "3.20");
         there.map("prices").put("milk", "1.10");
         there.counter("invoices").add(7);
@@ -102,7 +102,7 @@ class SharedStateShownTest {
         assertThat(ops.snapshot().toJson()).doesNotContain("milk");
 
         own.close();
-        assertThat(waiting.get(30, TimeUnit.SECONDS)).isNotNull();
+        assertThat(waiting.get()).isNotNull();
         Await.until("a is no longer the owner", () -> gauge("handover.shared.lock.held", "lock", "billing") == 0);
         assertThat(item("shared state", "shared: locks").detail()).contains("billing: held by b");
         other.close();
@@ -119,7 +119,8 @@ class SharedStateShownTest {
         Await.until("the group has meters", () -> gauge("handover.leads") == 1);
         assertThat(metrics.scrape()).doesNotContain("handover_outbox", "handover_shared");
         MailMachine machine = new MailMachine();
-        CompletableFuture<Void> joined = new CompletableFuture<Void>().completeOnTimeout(null, 60, TimeUnit.SECONDS);
+        CompletableFuture<Void> joined =
+                environment.timers().completeOnTimeout(environment.newFuture(), null, 60, TimeUnit.SECONDS);
         a.events().execute(joined::join); // the events of leaving arrive only when the group is joined again
         plain.close();
         ReplicatedLog log = a.join(GROUP, machine);
@@ -143,7 +144,6 @@ class SharedStateShownTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldGiveAnyNamesABoundedNumberOfValidSeries() {
         assertThat(scrapeWithUnusualNames().lines().filter(line -> line.startsWith("handover_shared_map_entries{")))
                 .hasSize(50)

@@ -4,9 +4,8 @@ import static dev.handover.replication.TestCluster.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
-import dev.handover.Tier;
 import dev.handover.archive.ArchiveSettings;
-import dev.handover.archive.ArchiveStores;
+import dev.handover.archive.FileArchiveStore;
 import dev.handover.continuity.Dependency;
 import dev.handover.continuity.Risk;
 import dev.handover.metrics.HandoverMetrics;
@@ -19,17 +18,14 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What the page, the health checks, the metrics and the risks show on each of two sites. */
 @Timeout(180)
-@Tag(Tier.SYSTEM)
+@Simulated
 class SitesShownTest {
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
     private static double gauge(HaNode node, String name) {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
@@ -88,7 +84,7 @@ class SitesShownTest {
         try (TwoSites sites = new TwoSites(directory, 1)) {
             sites.start(sites.second);
             ArchiveSettings archive =
-                    ArchiveSettings.of(ArchiveStores.open("file:" + Files.createDirectory(directory.resolve("copy"))));
+                    ArchiveSettings.of(FileArchiveStore.open(Files.createDirectory(directory.resolve("copy"))));
             sites.settings = builder -> builder.archive(archive);
             sites.start(sites.home);
             sites.write("a1", "archived");

@@ -4,19 +4,18 @@ import static dev.handover.replication.TestCluster.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
-import dev.handover.Tier;
 import dev.handover.metrics.PrometheusMetrics;
 import dev.handover.ops.OpsItem;
 import dev.handover.ops.OpsLevel;
 import dev.handover.ops.OpsModel;
 import dev.handover.replication.TestCluster.Running;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The disk of a node becomes slow and recovers, and its metrics and operations page say so. */
 @Timeout(120)
+@Simulated
 class SlownessShownTest {
     private static OpsItem speed(OpsModel ops) {
         return ops.snapshot().items().stream()
@@ -30,7 +29,6 @@ class SlownessShownTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldShowTheScoreWithItsReason() throws Exception {
         try (TestCluster cluster = new TestCluster()) {
             cluster.settings =

@@ -7,8 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.Role;
-import dev.handover.Tier;
+import dev.handover.TestEnvironment;
 import dev.handover.event.HaEvent;
+import dev.handover.internal.Environment;
 import dev.handover.metrics.HandoverMetrics;
 import dev.handover.ops.OpsGroup;
 import dev.handover.ops.OpsLevel;
@@ -20,14 +21,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A leader that waits for a dead follower which it cannot remove: it says so everywhere, and what has to come back. */
 @Timeout(120)
-@Tag(Tier.SYSTEM)
+@Simulated
 class StalledLeaderTest {
+    private final Environment environment = TestEnvironment.current();
     private final TestCluster cluster = new TestCluster();
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
@@ -111,7 +112,10 @@ class StalledLeaderTest {
         a.log().submit(bytes("one")).get(20, TimeUnit.SECONDS);
         cluster.store.reachable(false);
         a.log().submit(bytes("two")).get(20, TimeUnit.SECONDS);
-        a.node().runtime().pauses().beat(System.nanoTime(), System.currentTimeMillis() + PauseDetector.LONG_MILLIS);
+        a.node()
+                .runtime()
+                .pauses()
+                .beat(environment.nanoTime(), environment.currentTimeMillis() + PauseDetector.LONG_MILLIS);
         long committed = a.log().status().commitIndex();
         a.log().submit(bytes("three"));
         Await.until("it is noticed", () -> a.log().status().stalled() != null);

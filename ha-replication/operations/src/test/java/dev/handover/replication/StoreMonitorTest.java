@@ -15,9 +15,10 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
 import dev.handover.Role;
-import dev.handover.Tier;
+import dev.handover.TestEnvironment;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.event.HaEvent;
+import dev.handover.internal.Environment;
 import dev.handover.metrics.HandoverMetrics;
 import dev.handover.replication.TestCluster.Journal;
 import dev.handover.replication.TestCluster.Running;
@@ -29,16 +30,17 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
 /** What a running node tells about its configuration store: that it is away, is back, or has an older state. */
 @Timeout(120)
+@Simulated
 class StoreMonitorTest {
     private static final Logger LOG = (Logger) LoggerFactory.getLogger("dev.handover.replication");
 
+    private final Environment environment = TestEnvironment.current();
     private final TestCluster cluster = new TestCluster();
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
 
@@ -72,7 +74,6 @@ class StoreMonitorTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldReportAStoreThatIsAwayWhileNothingElseFails() throws Exception {
         Running a = cluster.startInSync("a", "b").get(0);
         List<GroupId> others = new ArrayList<>();
@@ -107,7 +108,6 @@ class StoreMonitorTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldReportAStoreThatRefusesTheNode() throws Exception {
         Running a = cluster.startInSync("a").get(0);
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
@@ -142,7 +142,6 @@ class StoreMonitorTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldTellCallersThatTheStoreKeepsTheGroupWithoutALeader() throws Exception {
         Running b = cluster.startInSync("a", "b").get(1);
         cluster.store.reachable(false);
@@ -154,7 +153,6 @@ class StoreMonitorTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldAskOneQuestionForAllGroups() throws Exception {
         Running a = cluster.startInSync("a").get(0);
         for (int i = 0; i < 30; i++) {
@@ -164,15 +162,14 @@ class StoreMonitorTest {
                     .get(20, TimeUnit.SECONDS);
         }
         long before = cluster.store.reads();
-        long since = System.nanoTime();
+        long since = environment.nanoTime();
         Await.until("three more questions", () -> cluster.store.reads() >= before + 3);
-        assertThat(System.nanoTime() - since)
+        assertThat(environment.nanoTime() - since)
                 .as("two pauses of two seconds at least")
                 .isGreaterThan(TimeUnit.MILLISECONDS.toNanos(3500));
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldNotBelieveAStoreThatWasRestoredFromAnOlderState() throws Exception {
         Running a = cluster.startInSync("a").get(0);
         Optional<VersionedConfiguration> old = cluster.store.backup(GROUP);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
-import dev.handover.Tier;
 import dev.handover.metrics.HandoverMetrics;
 import dev.handover.ops.OpsItem;
 import dev.handover.ops.OpsLevel;
@@ -13,13 +12,12 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Voters are lost one after the other, and the metrics, the operations page and the health check say so. */
 @Timeout(120)
+@Simulated
 class VotersShownTest {
     private static final GroupId GROUP = GroupId.of("orders");
 
@@ -37,8 +35,8 @@ class VotersShownTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
-    void shouldShowWhichVotersAreMissingAndWhatThatMeans(@TempDir Path directory) throws Exception {
+    void shouldShowWhichVotersAreMissingAndWhatThatMeans() throws Exception {
+        Path directory = SimulatedTests.directory();
         try (VotingNodes nodes = new VotingNodes(directory)) {
             List<HaNode> started = nodes.startVoters(builder -> {});
             for (HaNode node : started) {

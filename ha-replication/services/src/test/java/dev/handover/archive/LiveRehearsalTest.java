@@ -10,15 +10,20 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.TestEnvironment;
+import dev.handover.TestThread;
 import dev.handover.archive.rehearsal.Rehearsal;
 import dev.handover.archive.rehearsal.RehearsalReport;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
+import dev.handover.internal.Environment;
 import dev.handover.replication.Command;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.InMemoryConfigurationStore;
 import dev.handover.replication.InMemoryNetwork;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.TestNodes;
 import dev.handover.replication.recovery.CommitQuestion;
@@ -30,20 +35,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Rehearsals while the group is written to. */
 @Timeout(120)
+@Simulated
 class LiveRehearsalTest {
     private static final GroupId GROUP = GroupId.of("orders");
 
+    private final Environment environment = TestEnvironment.current();
     /** Counts commands. */
     private static final class Counter implements StateMachine {
         private int count;
@@ -55,13 +60,12 @@ class LiveRehearsalTest {
         }
     }
 
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
     private final MemoryStore archive = new MemoryStore();
-    private final InMemoryConfigurationStore configurations = new InMemoryConfigurationStore();
-    private final InMemoryNetwork network = new InMemoryNetwork();
-    private final TestNodes disks = new TestNodes();
+    private final InMemoryConfigurationStore configurations = new InMemoryConfigurationStore(environment);
+    private final InMemoryNetwork network = new InMemoryNetwork(environment);
+    private final TestNodes disks = new TestNodes(environment);
     private final List<HaNode> nodes = new ArrayList<>();
     /** When each command was confirmed to its client. */
     private final List<Instant> confirmed = new CopyOnWriteArrayList<>();
@@ -77,7 +81,7 @@ class LiveRehearsalTest {
         HaNode node = disks.inMemory(HaNode.builder(NodeId.of(name)))
                 .configurationStore(configurations.connect())
                 .transport(network.transport())
-                .dataDirectory(Path.of("in-memory"))
+                .dataDirectory(SimulatedTests.directory())
                 .archive(ArchiveSettings.of(archive).withInterval(Duration.ofMillis(100)))
                 .start();
         nodes.add(node);
@@ -88,7 +92,7 @@ class LiveRehearsalTest {
 
     private void submit(ReplicatedLog log) throws Exception {
         log.submit(new byte[10]).get(30, SECONDS);
-        confirmed.add(Instant.now());
+        confirmed.add(environment.now());
     }
 
     private void awaitArchived(long index) throws Exception {
@@ -116,13 +120,9 @@ class LiveRehearsalTest {
         submit(log);
         awaitArchived(log.status().commitIndex());
         AtomicBoolean stops = new AtomicBoolean();
-        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
-            try {
-                while (!stops.get()) {
-                    submit(log);
-                }
-            } catch (Exception e) {
-                throw new AssertionError(e);
+        TestThread<Void> writer = TestThread.run(() -> {
+            while (!stops.get()) {
+                submit(log);
             }
         });
         for (int i = 0; i < 3; i++) {
@@ -142,7 +142,7 @@ class LiveRehearsalTest {
             }
         }
         stops.set(true);
-        writer.get(30, SECONDS);
+        writer.get();
         archive.full = false;
         awaitArchived(log.status().commitIndex());
         RehearsalReport idle = rehearse(new ArrayList<>());

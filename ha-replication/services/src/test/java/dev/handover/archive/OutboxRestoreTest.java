@@ -8,14 +8,18 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Registration;
+import dev.handover.TestEnvironment;
 import dev.handover.archive.rehearsal.Rehearsal;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.InMemoryConfigurationStore;
 import dev.handover.replication.InMemoryNetwork;
 import dev.handover.replication.MailMachine;
 import dev.handover.replication.Outbox;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,15 +27,15 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Outboxes in rehearsals, which deliver nothing, and after a restore, which delivers only what was left. */
 @Timeout(120)
+@Simulated
 class OutboxRestoreTest {
     private static final GroupId GROUP = GroupId.of("orders");
 
-    @TempDir
-    Path directory;
+    private final Environment environment = TestEnvironment.current();
+    private final Path directory = SimulatedTests.directory();
 
     private final MemoryStore archive = new MemoryStore();
     private final List<Outbox.Message> live = new CopyOnWriteArrayList<>();
@@ -51,8 +55,8 @@ class OutboxRestoreTest {
 
     /** Three messages are delivered, and two wait. */
     private void serve() throws Exception {
-        try (InMemoryConfigurationStore store = new InMemoryConfigurationStore();
-                InMemoryNetwork network = new InMemoryNetwork();
+        try (InMemoryConfigurationStore store = new InMemoryConfigurationStore(environment);
+                InMemoryNetwork network = new InMemoryNetwork(environment);
                 HaNode node = node(store.connect(), network, "first")) {
             MailMachine machine = new MailMachine();
             ReplicatedLog log = node.join(GROUP, machine);
@@ -94,8 +98,8 @@ class OutboxRestoreTest {
     @Test
     void shouldDeliverOnlyWhatWasLeftAfterARestore() throws Exception {
         serve();
-        try (InMemoryConfigurationStore store = new InMemoryConfigurationStore();
-                InMemoryNetwork network = new InMemoryNetwork()) {
+        try (InMemoryConfigurationStore store = new InMemoryConfigurationStore(environment);
+                InMemoryNetwork network = new InMemoryNetwork(environment)) {
             try (ConfigurationStore restoring = store.connect()) {
                 Restore.from(archive, GROUP)
                         .node(NodeId.of("a"))

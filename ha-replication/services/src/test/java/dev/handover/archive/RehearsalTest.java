@@ -8,17 +8,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Configuration;
 import dev.handover.NodeId;
-import dev.handover.NotLeaderException;
 import dev.handover.ReplicaId;
-import dev.handover.Role;
+import dev.handover.TestEnvironment;
 import dev.handover.archive.rehearsal.Rehearsal;
 import dev.handover.archive.rehearsal.RehearsalReport;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.internal.Environment;
 import dev.handover.replication.Command;
-import dev.handover.replication.HaNode;
 import dev.handover.replication.InMemoryConfigurationStore;
 import dev.handover.replication.InPlaceStateMachine;
-import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.recovery.CommittedPosition;
 import java.io.IOException;
@@ -36,14 +36,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
+@Simulated
 class RehearsalTest {
-    @TempDir
-    Path directory;
+    private final Environment environment = TestEnvironment.current();
+    private final Path directory = SimulatedTests.directory();
 
     private final List<Machine> machines = new ArrayList<>();
 
@@ -115,7 +115,7 @@ class RehearsalTest {
     void shouldSayWhatWouldHaveBeenLost() throws Exception {
         RestoreTestArchive archive = new RestoreTestArchive(ArchiveKeys.none());
         archive.log(1, 20);
-        InMemoryConfigurationStore zooKeeper = new InMemoryConfigurationStore();
+        InMemoryConfigurationStore zooKeeper = new InMemoryConfigurationStore(environment);
         try (ConfigurationStore live = zooKeeper.connect()) {
             assertThat(rehearsal(archive, false).live(live).run().lost()).isZero();
             CommittedPosition noted =
@@ -202,24 +202,6 @@ class RehearsalTest {
         assertThat(work).isEmpty();
     }
 
-    /** What an application does with it, it does on empty groups: none of that may count as leading. */
-    @Test
-    void shouldGiveApplicationsANodeThatNeverLeads() throws Exception {
-        List<String> work = new CopyOnWriteArrayList<>();
-        try (HaNode node = Rehearsal.lonelyNode(NodeId.of("a"))) {
-            ReplicatedLog log = node.join(GROUP, new Machine(false) {
-                @Override
-                public void onLeader(long epoch) {
-                    work.add("led");
-                }
-            });
-            assertThatThrownBy(() -> log.awaitLeader(Duration.ofSeconds(2)).get(20, TimeUnit.SECONDS))
-                    .hasCauseInstanceOf(NotLeaderException.class);
-            assertThat(log.status().role()).isNotEqualTo(Role.LEADER);
-        }
-        assertThat(work).isEmpty();
-    }
-
     @Test
     void shouldRehearseThePresentHistory() throws Exception {
         RestoreTestArchive older = new RestoreTestArchive(ArchiveKeys.none());
@@ -232,7 +214,7 @@ class RehearsalTest {
         assertThat(rehearsal(older, false).run().index())
                 .as("the one that began last, if the present one is not known")
                 .isEqualTo(5);
-        InMemoryConfigurationStore zooKeeper = new InMemoryConfigurationStore();
+        InMemoryConfigurationStore zooKeeper = new InMemoryConfigurationStore(environment);
         try (ConfigurationStore live = zooKeeper.connect()) {
             ReplicaId a = new ReplicaId(NodeId.of("a"), new UUID(4, 4));
             Configuration present =

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.Tier;
 import dev.handover.archive.rehearsal.Rehearsal;
 import dev.handover.archive.rehearsal.RehearsalReport;
 import dev.handover.continuity.Continuity;
@@ -16,6 +15,8 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.replication.Command;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.VotingNodes;
 import dev.handover.replication.storage.StorageOptions;
@@ -24,18 +25,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A group is archived, rehearsed and restored without another service. The voters are on other nodes. */
 @Timeout(120)
+@Simulated
 class RestoreOnVotersTest {
     private static final GroupId GROUP = GroupId.of("orders");
 
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
     private final MemoryStore archive = new MemoryStore();
 
@@ -56,7 +55,6 @@ class RestoreOnVotersTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldRehearseARestoreAndCarryItOutWhenAllCopiesAreLost() throws Exception {
         Consumer<HaNode.Builder> archived = builder -> builder.archive(
                         ArchiveSettings.of(archive).withInterval(Duration.ofMillis(100)))

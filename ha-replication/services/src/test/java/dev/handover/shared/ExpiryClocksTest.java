@@ -3,10 +3,14 @@ package dev.handover.shared;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import dev.handover.TestEnvironment;
+import dev.handover.internal.Environment;
 import dev.handover.replication.Consistency;
+import dev.handover.replication.Simulated;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.TestNodes;
 import dev.handover.testkit.InMemoryCluster;
+import dev.handover.testkit.SimulatedClusters;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -17,18 +21,21 @@ import org.junit.jupiter.api.Timeout;
 
 /** Times to live with wall clocks that are wrong or are set, and while nothing can be removed. */
 @Timeout(120)
+@Simulated
 class ExpiryClocksTest {
     private static final Duration HALF_AN_HOUR = Duration.ofMinutes(30);
     private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
 
+    private final Environment environment = TestEnvironment.current();
     private final AtomicLongArray aheadMillis = new AtomicLongArray(2);
     private InMemoryCluster<StateMachine> cluster;
 
     private void start(int minInSync) {
         AtomicInteger started = new AtomicInteger();
-        cluster = InMemoryCluster.start(2, SharedState::stateMachine, builder -> {
+        cluster = SimulatedClusters.start(2, SharedState::stateMachine, builder -> {
             int node = started.getAndIncrement() % 2;
-            TestNodes.clock(builder.minInSync(minInSync), () -> System.currentTimeMillis() + aheadMillis.get(node));
+            TestNodes.clock(
+                    builder.minInSync(minInSync), () -> environment.currentTimeMillis() + aheadMillis.get(node));
         });
         cluster.nodes().forEach(node -> on(node).get("wait for the start"));
     }
@@ -71,7 +78,7 @@ class ExpiryClocksTest {
         on("node-1").remove("k");
         Await.until(
                 "the log's time is corrected, because nothing has a deadline",
-                () -> cluster.log(cluster.leader()).timeMillis() > System.currentTimeMillis() + HOUR_MILLIS / 2);
+                () -> cluster.log(cluster.leader()).timeMillis() > environment.currentTimeMillis() + HOUR_MILLIS / 2);
     }
 
     @Test

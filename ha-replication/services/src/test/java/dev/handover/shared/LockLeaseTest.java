@@ -5,22 +5,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.RedundancyException;
-import dev.handover.Tier;
+import dev.handover.TestEnvironment;
+import dev.handover.TestThread;
+import dev.handover.internal.Environment;
+import dev.handover.replication.Simulated;
 import dev.handover.replication.StateMachine;
 import dev.handover.testkit.InMemoryCluster;
+import dev.handover.testkit.SimulatedClusters;
 import java.time.Duration;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** An owner that runs keeps its lock, and one that is cut off gives up before the next one begins. In real time. */
+/** An owner that runs keeps its lock, and one that is cut off gives up before the next one begins.  */
 @Timeout(120)
-@Tag(Tier.SYSTEM)
+@Simulated
 class LockLeaseTest {
+    private final Environment environment = TestEnvironment.current();
     private InMemoryCluster<StateMachine> cluster;
 
     @AfterEach
@@ -34,22 +36,21 @@ class LockLeaseTest {
 
     @Test
     void shouldGiveUpBeforeAnotherInstanceGetsTheLock() throws Exception {
-        cluster = InMemoryCluster.start(
+        cluster = SimulatedClusters.start(
                 3, SharedState::stateMachine, builder -> builder.commandTimeout(Duration.ofSeconds(60)));
         SharedLock held = on("node-3").tryLock("poller", Duration.ZERO);
-        FutureTask<SharedLock> next = new FutureTask<>(() -> on("node-2").tryLock("poller", Duration.ofSeconds(60)));
-        new Thread(next).start();
+        TestThread<SharedLock> next = TestThread.call(() -> on("node-2").tryLock("poller", Duration.ofSeconds(60)));
         cluster.isolate("node-3");
 
         assertThat(held.isValid()).isFalse();
 
-        assertThat(next).isNotDone();
-        assertThat(next.get(60, TimeUnit.SECONDS).token()).isGreaterThan(held.token());
+        assertThat(next.result()).isNotDone();
+        assertThat(next.get().token()).isGreaterThan(held.token());
     }
 
     @Test
     void shouldKeepALockWhileWritesAreRefusedAndLeaveNothingOfRefusedCalls() {
-        cluster = InMemoryCluster.start(3, SharedState::stateMachine, builder -> builder.minInSync(3));
+        cluster = SimulatedClusters.start(3, SharedState::stateMachine, builder -> builder.minInSync(3));
         SharedState owner = on("node-2");
         SharedLock held = owner.tryLock("job", Duration.ZERO);
         SharedLock released = owner.tryLock("released meanwhile", Duration.ZERO);
@@ -61,9 +62,9 @@ class LockLeaseTest {
         for (int i = 0; i < 200; i++) {
             assertThatThrownBy(() -> owner.tryLock("other", Duration.ZERO)).isInstanceOf(RedundancyException.class);
         }
-        for (long begun = System.nanoTime();
-                System.nanoTime() - begun < SilenceDetector.SILENCE_NANOS * 11 / 10;
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500))) {
+        for (long begun = environment.nanoTime();
+                environment.nanoTime() - begun < SilenceDetector.SILENCE_NANOS * 11 / 10;
+                environment.park(TimeUnit.MILLISECONDS.toNanos(500))) {
             assertThat(held.isValid()).isTrue();
         }
         long before = cluster.log("node-1").status().lastIndex();

@@ -5,14 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.ReplicaClosedException;
+import dev.handover.TestThread;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.Simulated;
 import dev.handover.replication.StateMachine;
 import dev.handover.testkit.InMemoryCluster;
+import dev.handover.testkit.SimulatedClusters;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -20,10 +22,11 @@ import org.junit.jupiter.api.Timeout;
 
 /** When a lock or a request for it is taken from a process, and what a waiting call does then. */
 @Timeout(120)
+@Simulated
 class LockOwnersTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
-    private final InMemoryCluster<StateMachine> cluster = InMemoryCluster.start(3, SharedState::stateMachine);
+    private final InMemoryCluster<StateMachine> cluster = SimulatedClusters.start(3, SharedState::stateMachine);
 
     @AfterEach
     void stop() {
@@ -51,10 +54,8 @@ class LockOwnersTest {
 
     private Future<SharedLock> waitOn(String node) throws Exception {
         SharedState state = on(node);
-        FutureTask<SharedLock> call = new FutureTask<>(() -> state.tryLock("billing", HOUR));
-        Thread thread = new Thread(call);
-        thread.setDaemon(true);
-        thread.start();
+        Future<SharedLock> call =
+                TestThread.call(() -> state.tryLock("billing", HOUR)).result();
         Await.until("the call waits", () -> state.status().locks().stream().anyMatch(lock -> lock.waiting() == 1));
         return call;
     }
@@ -92,7 +93,7 @@ class LockOwnersTest {
     void shouldEndAWaitWhenTheNodeIsClosed() throws Exception {
         assertThat(on("node-1").tryLock("billing", Duration.ZERO)).isNotNull();
         Future<SharedLock> call = waitOn("node-2");
-        cluster.stop("node-2");
+        cluster.node("node-2").close();
         assertThatThrownBy(() -> call.get(30, TimeUnit.SECONDS)).hasCauseInstanceOf(ReplicaClosedException.class);
     }
 

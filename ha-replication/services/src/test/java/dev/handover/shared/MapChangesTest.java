@@ -7,38 +7,45 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Registration;
+import dev.handover.TestEnvironment;
+import dev.handover.internal.Environment;
 import dev.handover.replication.Command;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.InMemoryConfigurationStore;
 import dev.handover.replication.InMemoryNetwork;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.StateSnapshot;
 import dev.handover.replication.storage.StorageOptions;
 import dev.handover.replication.typed.Codec;
 import dev.handover.testkit.InMemoryCluster;
+import dev.handover.testkit.SimulatedClusters;
+import dev.handover.testkit.internal.SimulatedProcess;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Which changes functions make, and which ones listeners get. */
 @Timeout(120)
+@Simulated
 class MapChangesTest {
-    private final InMemoryCluster<StateMachine> cluster = InMemoryCluster.start(1, SharedState::stateMachine);
+    private final Environment environment = TestEnvironment.current();
+    private final InMemoryCluster<StateMachine> cluster = SimulatedClusters.start(1, SharedState::stateMachine);
     private final SharedState shared = SharedState.of(cluster.log("node-1"), cluster.stateMachine("node-1"));
 
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
     /** Equal by its id, as entities often are. */
     private record Customer(String id, String town) {
@@ -60,8 +67,8 @@ class MapChangesTest {
 
     @Test
     void shouldServeALearner() throws Exception {
-        try (InMemoryConfigurationStore store = new InMemoryConfigurationStore();
-                InMemoryNetwork network = new InMemoryNetwork();
+        try (InMemoryConfigurationStore store = new InMemoryConfigurationStore(environment);
+                InMemoryNetwork network = new InMemoryNetwork(environment);
                 HaNode member = node("member", store, network).start();
                 HaNode learner = node("learner", store, network).learner(true).start()) {
             SharedMap<String, String> prices = SharedState.join(member).map("prices");
@@ -208,22 +215,22 @@ class MapChangesTest {
         numbers.onChange(changes::add);
         for (String key : List.of("repaired", "removed")) {
             numbers.put(key, 1L);
-            assertThat(changes.poll(30, TimeUnit.SECONDS)).isEqualTo(new SharedMap.Change<>(key, null, 1L));
+            assertThat(next(changes)).isEqualTo(new SharedMap.Change<>(key, null, 1L));
         }
         for (String key : List.of("repaired", "repaired", "removed", "never good", "good later")) {
             shared.map("m").put(key, "2.5");
-            assertThat(refused.poll(30, TimeUnit.SECONDS)).isEqualTo("2.5");
+            assertThat(next(refused)).isEqualTo("2.5");
         }
         assertThat(numbers.view().keySet()).as("needs no values").hasSize(4).contains("never good");
         assertThat(List.copyOf(numbers.view().keySet())).hasSize(4);
 
         numbers.remove("never good");
         numbers.put("repaired", 3L);
-        assertThat(changes.poll(30, TimeUnit.SECONDS)).isEqualTo(new SharedMap.Change<>("repaired", 1L, 3L));
+        assertThat(next(changes)).isEqualTo(new SharedMap.Change<>("repaired", 1L, 3L));
         numbers.remove("removed");
-        assertThat(changes.poll(30, TimeUnit.SECONDS)).isEqualTo(new SharedMap.Change<>("removed", 1L, null));
+        assertThat(next(changes)).isEqualTo(new SharedMap.Change<>("removed", 1L, null));
         numbers.put("good later", 4L);
-        assertThat(changes.poll(30, TimeUnit.SECONDS)).isEqualTo(new SharedMap.Change<>("good later", null, 4L));
+        assertThat(next(changes)).isEqualTo(new SharedMap.Change<>("good later", null, 4L));
     }
 
     @Test
@@ -248,12 +255,14 @@ class MapChangesTest {
 
     @Test
     void shouldEndTheThreadOfAListenerWithItsNode() throws Exception {
-        BlockingQueue<Thread> threads = new LinkedBlockingQueue<>();
-        shared.map("m").onChange(change -> threads.add(Thread.currentThread()));
+        SimulatedProcess process = (SimulatedProcess) Environment.ofHolder(cluster.log("node-1"));
+        Queue<String> keys = new LinkedBlockingQueue<>();
+        shared.map("m").onChange(change -> keys.add(change.key()));
         shared.map("m").put("k", "v");
-        Thread thread = threads.poll(30, TimeUnit.SECONDS);
-        cluster.stop("node-1");
-        Await.until("the thread has ended", () -> !thread.isAlive());
+        assertThat(next(keys)).isEqualTo("k");
+        assertThat(process.threadNames()).contains("handover-m-changes");
+        cluster.node("node-1").close();
+        Await.until("the thread has ended", () -> !process.threadNames().contains("handover-m-changes"));
     }
 
     private static void put(SharedMachine machine, long index, String key) {
@@ -269,16 +278,16 @@ class MapChangesTest {
         Registration listener =
                 SharedState.of(cluster.log("node-1"), machine).map("m").onChange(change -> keys.add(change.key()));
         try (listener) {
-            assertThat(keys.poll(30, TimeUnit.SECONDS)).isEqualTo("old");
+            assertThat(next(keys)).isEqualTo("old");
             SharedMachine ahead = new SharedMachine();
             put(ahead, 1, "old");
             put(ahead, 2, "new");
             ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
             ((StateSnapshot.Handle) ahead.snapshot()).write(snapshot);
             machine.restore(new ByteArrayInputStream(snapshot.toByteArray()));
-            assertThat(keys.poll(30, TimeUnit.SECONDS)).isEqualTo("new");
+            assertThat(next(keys)).isEqualTo("new");
             put(machine, 3, "last");
-            assertThat(keys.poll(30, TimeUnit.SECONDS)).isEqualTo("last");
+            assertThat(next(keys)).isEqualTo("last");
         }
     }
 
@@ -294,8 +303,12 @@ class MapChangesTest {
         try (listener) {
             for (String key : List.of("a", "b")) {
                 map.put(key, "v");
-                assertThat(interrupted.poll(30, TimeUnit.SECONDS)).isFalse();
+                assertThat(next(interrupted)).isFalse();
             }
         }
+    }
+
+    private static <T> T next(Queue<T> queue) {
+        return Await.value("the next element", queue::poll, Objects::nonNull);
     }
 }

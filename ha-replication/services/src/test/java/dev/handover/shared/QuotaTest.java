@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.OverloadedException;
+import dev.handover.TestEnvironment;
 import dev.handover.internal.Environment;
+import dev.handover.replication.Simulated;
 import dev.handover.replication.StateMachine;
 import dev.handover.testkit.InMemoryCluster;
+import dev.handover.testkit.SimulatedClusters;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -19,18 +22,20 @@ import org.junit.jupiter.api.Timeout;
 
 /** Everything that shared states keep counts against one budget of each process. */
 @Timeout(120)
+@Simulated
 class QuotaTest {
     private static final long MIB = 1 << 20;
     private static final String LONG = "x".repeat(50_000);
 
-    private final HeapBudget small = new HeapBudget(Environment.SYSTEM, 4 * MIB);
+    private final Environment environment = TestEnvironment.current();
+    private final HeapBudget small = new HeapBudget(environment, 4 * MIB);
     private final List<InMemoryCluster<StateMachine>> clusters = new ArrayList<>();
 
     /** Starts a group with one node for each budget, and returns the state on the first one. */
     private SharedState start(HeapBudget... budgets) {
         Iterator<HeapBudget> next = List.of(budgets).iterator();
         InMemoryCluster<StateMachine> cluster =
-                InMemoryCluster.start(budgets.length, () -> SharedState.stateMachine(next.next()));
+                SimulatedClusters.start(budgets.length, () -> SharedState.stateMachine(next.next()));
         clusters.add(cluster);
         SharedState state = SharedState.of(cluster.log("node-1"), cluster.stateMachine("node-1"));
         awaitRoom(state, 0, 4 * MIB);
@@ -103,7 +108,7 @@ class QuotaTest {
     /** The small process does not lead, and its application does not use these states. */
     @Test
     void shouldDivideTheBudgetOfEveryProcessWithACopyBetweenItsStates() {
-        HeapBudget large = new HeapBudget(Environment.SYSTEM, 100 * MIB);
+        HeapBudget large = new HeapBudget(environment, 100 * MIB);
         SharedState first = start(large, small);
         SharedState second = start(large, small);
         for (int i = 0; i < 60; i++) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.GroupId;
 import dev.handover.replication.Command;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.VotingNodes;
 import java.io.ByteArrayInputStream;
@@ -12,10 +14,10 @@ import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What monitoring sees of the shared state of a node. */
 @Timeout(120)
+@Simulated
 class SharedSampleTest {
     private static final GroupId GROUP = GroupId.of("carts");
 
@@ -32,7 +34,8 @@ class SharedSampleTest {
     }
 
     @Test
-    void shouldFindWrappedStateAndLookAtABoundedNumberOfNames(@TempDir Path directory) throws Exception {
+    void shouldFindWrappedStateAndLookAtABoundedNumberOfNames() throws Exception {
+        Path directory = SimulatedTests.directory();
         Content content = Content.EMPTY;
         for (int i = 0; i < 10_000; i++) {
             content = content.withCounter("n" + i, i + 1);

@@ -6,33 +6,34 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.HandoverException;
 import dev.handover.OverloadedException;
-import dev.handover.Tier;
+import dev.handover.TestEnvironment;
+import dev.handover.TestThread;
+import dev.handover.internal.Environment;
+import dev.handover.replication.Simulated;
 import dev.handover.replication.StateMachine;
 import dev.handover.testkit.InMemoryCluster;
+import dev.handover.testkit.SimulatedClusters;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Calls of {@code compute} end within their time-out, and every instance gets its turn. */
 @Timeout(120)
+@Simulated
 class UpdatesTest {
-    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final Environment environment = TestEnvironment.current();
     private InMemoryCluster<StateMachine> cluster;
 
     private void start(int nodes, int timeoutSeconds) {
-        cluster = InMemoryCluster.start(
+        cluster = SimulatedClusters.start(
                 nodes,
                 SharedState::stateMachine,
                 builder -> builder.commandTimeout(Duration.ofSeconds(timeoutSeconds)));
@@ -40,7 +41,6 @@ class UpdatesTest {
 
     @AfterEach
     void stop() {
-        threads.shutdownNow();
         cluster.close();
     }
 
@@ -52,20 +52,21 @@ class UpdatesTest {
     void shouldEndAWaitForTheTurnAtAnInterruptAndLetOtherKeysPass() throws Exception {
         start(1, 20);
         SharedState state = on("node-1");
-        CompletableFuture<String> value = new CompletableFuture<>();
-        Future<String> slow = threads.submit(() -> state.map("m").compute("k", old -> value.join()));
-        Await.until("the first call runs", () -> value.getNumberOfDependents() == 1);
+        CompletableFuture<String> value = environment.newFuture();
+        AtomicBoolean runs = new AtomicBoolean();
+        TestThread<String> slow = TestThread.call(() -> state.map("m").compute("k", old -> {
+            runs.set(true);
+            return value.join();
+        }));
+        Await.until("the first call runs", runs::get);
         for (int i = 0; i < 100; i++) {
             assertThat(state.map("m").compute("k" + i, old -> null)).isNull();
         }
 
-        CompletableFuture<Thread> caller = new CompletableFuture<>();
-        Future<String> waiting = threads.submit(() -> {
-            caller.complete(Thread.currentThread());
-            return state.map("m").compute("k", old -> "second");
-        });
-        Await.until("the second call waits", () -> caller.get().getState() == Thread.State.TIMED_WAITING);
-        caller.get().interrupt();
+        TestThread<String> waiting = TestThread.call(() -> state.map("m").compute("k", old -> "second"));
+        cluster.sleep(Duration.ofSeconds(1));
+        assertThat(waiting.result()).isNotDone();
+        waiting.interrupt();
         assertThatThrownBy(waiting::get)
                 .hasCauseInstanceOf(OverloadedException.class)
                 .hasMessageContaining("'k' was not changed: this thread was interrupted");
@@ -77,7 +78,6 @@ class UpdatesTest {
 
     /** One after the other, they would take a minute. */
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldFailAllCallsTogetherWhenTheGroupDoesNotAnswer() throws Exception {
         start(3, 2);
         SharedMap<String, String> map = on("node-3").map("m");
@@ -85,15 +85,14 @@ class UpdatesTest {
         cluster.isolate("node-3");
         List<Future<String>> calls = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
-            calls.add(threads.submit(() -> map.compute("k", old -> old + "x")));
+            calls.add(TestThread.call(() -> map.compute("k", old -> old + "x")).result());
         }
-        threads.shutdown();
-        assertThat(threads.awaitTermination(10, TimeUnit.SECONDS)).isTrue();
+        Await.until(
+                "all calls end", Duration.ofSeconds(10), () -> calls.stream().allMatch(Future::isDone));
         calls.forEach(call -> assertThatThrownBy(call::get).hasCauseInstanceOf(HandoverException.class));
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldEndACallThatLosesEveryConflict() {
         start(1, 2);
         SharedMap<String, String> map = on("node-1").map("m");
@@ -111,7 +110,7 @@ class UpdatesTest {
         AtomicBoolean done = new AtomicBoolean();
         AtomicInteger calls = new AtomicInteger();
         SharedMap<String, String> leader = on("node-1").map("m");
-        Future<?> busy = threads.submit(() -> {
+        TestThread<Void> busy = TestThread.run(() -> {
             for (; !done.get(); calls.incrementAndGet()) {
                 leader.compute("k", UpdatesTest::next);
             }
@@ -122,7 +121,7 @@ class UpdatesTest {
             on("node-2").map("m").compute("k", old -> {
                 runs.incrementAndGet();
                 assertThat(on("node-2").status().locks()).isEmpty();
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10)); // far slower than the leader's calls
+                environment.park(TimeUnit.MILLISECONDS.toNanos(10)); // far slower than the leader's calls
                 return next(old);
             });
         }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Repetitions;
 import dev.handover.Role;
 import dev.handover.replication.Command;
 import dev.handover.replication.StateMachine;
@@ -15,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 class InMemoryClusterTest {
@@ -39,7 +42,13 @@ class InMemoryClusterTest {
         }
     }
 
-    private final InMemoryCluster<Words> cluster = InMemoryCluster.start(3, Words::new);
+    private InMemoryCluster<Words> cluster;
+
+    private void start(boolean simulated) {
+        cluster = simulated
+                ? InMemoryCluster.simulate(Repetitions.seed(), 3, Words::new)
+                : InMemoryCluster.start(3, Words::new);
+    }
 
     @AfterEach
     void close() {
@@ -50,8 +59,10 @@ class InMemoryClusterTest {
         return new String(cluster.log(node).submit(word.getBytes(UTF_8)).get(30, TimeUnit.SECONDS), UTF_8);
     }
 
-    @Test
-    void shouldGoOnAfterAKillAndTakeTheNodeBackWithItsLog() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldGoOnAfterAKillAndTakeTheNodeBackWithItsLog(boolean simulated) throws Exception {
+        start(simulated);
         assertThat(submit("node-2", "one")).isEqualTo("1");
         assertThat(cluster.killLeader()).isEqualTo("node-1");
         assertThat(submit("node-2", "two")).isEqualTo("2");
@@ -67,14 +78,17 @@ class InMemoryClusterTest {
 
     @Test
     void shouldKeepEverythingWhenAllNodesDie() throws Exception {
+        start(true);
         submit("node-1", "one");
         List.of("node-1", "node-2", "node-3").forEach(cluster::kill);
         List.of("node-3", "node-2", "node-1").forEach(cluster::restart);
         assertThat(submit("node-1", "two")).isEqualTo("2");
     }
 
-    @Test
-    void shouldReplaceALeaderThatIsCutOff() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldReplaceALeaderThatIsCutOff(boolean simulated) throws Exception {
+        start(simulated);
         cluster.isolate("node-1");
         assertThat(submit("node-2", "one")).isEqualTo("1");
         CompletableFuture<byte[]> stranded = cluster.log("node-1").submit("two".getBytes(UTF_8));
@@ -86,8 +100,10 @@ class InMemoryClusterTest {
         assertThat(cluster.awaitSame(Words::words)).containsExactly("one", "two");
     }
 
-    @Test
-    void shouldReplaceAPausedLeaderThatStillBelievesToLead() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldReplaceAPausedLeaderThatStillBelievesToLead(boolean simulated) throws Exception {
+        start(simulated);
         cluster.pause("node-1");
         assertThat(submit("node-2", "one")).isEqualTo("1");
         assertThat(cluster.log("node-1").status().role()).isEqualTo(Role.LEADER);
@@ -97,8 +113,10 @@ class InMemoryClusterTest {
         assertThat(cluster.read("node-1", Words::words)).containsExactly("one", "two");
     }
 
-    @Test
-    void shouldAdvanceTheTimeThatCommandsCarry() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldAdvanceTheTimeThatCommandsCarry(boolean simulated) throws Exception {
+        start(simulated);
         submit("node-2", "one");
         long before = cluster.read("node-2", Words::seconds);
         cluster.advance(Duration.ofDays(2));
@@ -112,6 +130,7 @@ class InMemoryClusterTest {
 
     @Test
     void shouldStopInOrder() throws Exception {
+        start(true);
         cluster.stop("node-1");
         assertThat(submit("node-3", "one")).isEqualTo("1");
         cluster.restart("node-1");
@@ -121,6 +140,7 @@ class InMemoryClusterTest {
 
     @Test
     void shouldSayWhatThereIs() {
+        start(true);
         assertThatThrownBy(() -> cluster.kill("node-4"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("'node-4'")

@@ -3,21 +3,21 @@ package dev.handover.takeover.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
-import dev.handover.Tier;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.BalanceStep;
 import dev.handover.metrics.PartitionMetrics;
+import dev.handover.replication.Simulated;
 import dev.handover.takeover.partition.TestInstances.One;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
+@Simulated
 class PartitionMetricsTest {
     private final TestInstances instances = new TestInstances();
 
@@ -27,7 +27,6 @@ class PartitionMetricsTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldTellByEventsAndMetersHowTheyAreSpread() throws Exception {
         One a = instances.start("a");
         List<HaEvent.PartitionBalance> told = new CopyOnWriteArrayList<>();

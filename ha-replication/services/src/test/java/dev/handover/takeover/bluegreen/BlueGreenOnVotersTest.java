@@ -8,6 +8,8 @@ import dev.handover.GroupId;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import dev.handover.replication.VotingNodes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,15 +18,16 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A switch without another service. The voters belong to no colour, because they outlive both. */
 @Timeout(120)
+@Simulated
 class BlueGreenOnVotersTest {
     private static final GroupId GROUP = GroupId.of("orders");
 
     @Test
-    void shouldSwitchAndEndTheOldColour(@TempDir Path directory) throws Exception {
+    void shouldSwitchAndEndTheOldColour() throws Exception {
+        Path directory = SimulatedTests.directory();
         List<BlueGreen> instances = new ArrayList<>();
         try (VotingNodes nodes = new VotingNodes(directory)) {
             nodes.startVoters(builder -> {});

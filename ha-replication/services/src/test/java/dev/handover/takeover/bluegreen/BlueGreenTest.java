@@ -12,32 +12,30 @@ import static dev.handover.event.HaEvent.SwitchStep.ROLLED_BACK;
 import static dev.handover.event.HaEvent.SwitchStep.ROLL_BACK;
 import static dev.handover.event.HaEvent.SwitchStep.SWITCH;
 import static dev.handover.event.HaEvent.SwitchStep.WARM;
+import static dev.handover.takeover.bluegreen.TestService.plan;
+import static dev.handover.takeover.bluegreen.TestService.result;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.ReplicaClosedException;
 import dev.handover.SwitchRefusedException;
-import dev.handover.Tier;
+import dev.handover.TestEnvironment;
 import dev.handover.continuity.Clue;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Trouble;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.SwitchStep;
+import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.Simulated;
 import dev.handover.takeover.bluegreen.TestService.One;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,138 +43,85 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Switches of whole nodes. */
 @Timeout(120)
-@Tag(Tier.SYSTEM)
+@Simulated
 class BlueGreenTest {
+    private final Environment environment = TestEnvironment.current();
     private final TestService service = new TestService();
-    private final AtomicBoolean stop = new AtomicBoolean();
-    private final List<Thread> clients = new ArrayList<>();
-    private final Queue<String> failures = new ConcurrentLinkedQueue<>();
-    private final AtomicLong served = new AtomicLong();
-    private final AtomicLong longestNanos = new AtomicLong();
+    private final TestClients clients = new TestClients(service);
 
     @AfterEach
     void end() throws Exception {
-        endLoad();
+        clients.stop();
         service.close();
     }
 
     @Test
-    void shouldSwitchAndSwitchBackUnderLoadWithoutAFailedRequest() throws Exception {
-        service.analysis = ThresholdAnalysis.defaults().withSlack(Duration.ofMillis(200)); // of a busy machine
-        startAll("b1", "b2", "g1", "g2");
-        load(32, 0);
-        long undisturbed = longestOf(Duration.ofMillis(700));
-        longestNanos.set(0);
-        SwitchResult there = result(switchTo("b2", plan("green")));
-        assertThat(there.outcome()).as(there.reason()).isEqualTo(COMMITTED);
-        assertThat(there.live()).isEqualTo("green");
-        service.awaitLedBy("green");
-        long switched = longestNanos.getAndSet(0);
-
-        // and back by a roll-back: the new one is found worse
-        One blue = service.instances.get("b1");
-        CompletableFuture<SwitchResult> back =
-                switchTo("g1", plan("blue").withApprovalBefore(Duration.ofSeconds(20), COMMIT));
-        Await.until("blue bakes", () -> blue.blueGreen.status().step() == BAKE);
-        blue.blueGreen.abort("enough seen").get(20, TimeUnit.SECONDS);
-        SwitchResult rolledBack = result(back);
-        assertThat(rolledBack.outcome()).isEqualTo(ROLLED_BACK);
-        assertThat(rolledBack.live()).isEqualTo("green");
-        assertThat(rolledBack.generation()).isEqualTo(4);
-        service.awaitLedBy("green");
-        long before = served.get();
-        Await.until("it goes on", () -> served.get() > before + 200);
-        endLoad();
-        System.out.printf(
-                "blue-green under 32 clients: %d requests; longest request %.1f ms undisturbed, %.1f ms around a switch, %.1f ms around a switch that was rolled back%n",
-                served.get(), undisturbed / 1e6, switched / 1e6, longestNanos.get() / 1e6);
-        assertThat(failures).isEmpty();
-        assertThat(service.instances.get("b1").drains.get()).isEqualTo(1);
-        assertThat(steps("g2"))
-                .containsExactly(
-                        PREPARE,
-                        WARM,
-                        GATE,
-                        SWITCH,
-                        BAKE,
-                        COMMIT,
-                        DRAIN,
-                        COMMITTED,
-                        PREPARE,
-                        WARM,
-                        GATE,
-                        SWITCH,
-                        BAKE,
-                        ROLL_BACK,
-                        ROLLED_BACK);
-    }
-
-    @Test
     void shouldStayBlueWhenGreenThrowsOrHangsInItsWarmUpOrIsNeverReady() throws Exception {
-        startAll("b1", "g1");
+        service.startAll("b1", "g1");
         One green = service.instances.get("g1");
         green.warmUp = () -> {
             throw new IllegalStateException("no cache");
         };
-        SwitchResult thrown = result(switchTo("b1", plan("green")));
+        SwitchResult thrown = result(service.switchTo("b1", plan("green")));
         assertThat(thrown.outcome()).isEqualTo(ABORTED);
         assertThat(thrown.reason()).contains("g1: the warm-up threw").contains("no cache");
 
         CountDownLatch interrupted = new CountDownLatch(1);
         green.warmUp = () -> {
             try {
-                new CountDownLatch(1).await();
+                environment.sleep(Environment.FOREVER);
             } catch (InterruptedException e) {
                 interrupted.countDown();
             }
             return null;
         };
-        SwitchResult hung = result(switchTo("b1", plan("green").withTimeout(WARM, Duration.ofMillis(300))));
+        SwitchResult hung = result(service.switchTo("b1", plan("green").withTimeout(WARM, Duration.ofMillis(300))));
         assertThat(hung.outcome()).isEqualTo(ABORTED);
         assertThat(hung.reason()).contains("g1");
-        assertThat(interrupted.await(20, TimeUnit.SECONDS)).isTrue();
+        Await.open("the warm-up is interrupted", interrupted);
 
         green.warmUp = () -> null;
         green.notReady = "the database does not answer";
-        SwitchResult refused = result(switchTo("g1", plan("green").withTimeout(GATE, Duration.ofMillis(600))));
+        SwitchResult refused = result(service.switchTo("g1", plan("green").withTimeout(GATE, Duration.ofMillis(600))));
         assertThat(refused.outcome()).isEqualTo(ABORTED);
         assertThat(refused.reason()).contains("g1: the database does not answer");
         assertStillBlue(1);
         green.notReady = "";
-        assertThat(result(switchTo("g1", plan("green").asDryRun())).outcome()).isEqualTo(REHEARSED);
+        assertThat(result(service.switchTo("g1", plan("green").asDryRun())).outcome())
+                .isEqualTo(REHEARSED);
         assertStillBlue(1);
     }
 
     @Test
     void shouldRollBackWhenGreenIsThreeTimesSlower() throws Exception {
         service.analysis = ThresholdAnalysis.defaults();
-        startAll("b1", "g1");
+        service.startAll("b1", "g1");
         service.instances.get("b1").toldMillis = 10;
         service.instances.get("g1").toldMillis = 30;
-        load(8, 0);
-        Await.until("there is something to compare with", () -> served.get() > 200);
-        SwitchResult result = result(switchTo("b1", plan("green").withBakeTime(Duration.ofSeconds(3))));
+        clients.start(8, Duration.ofMillis(20), false);
+        Await.until("there is something to compare with", () -> clients.served.get() > 200);
+        SwitchResult result = result(service.switchTo("b1", plan("green").withBakeTime(Duration.ofSeconds(3))));
         assertThat(result.outcome()).isEqualTo(ROLLED_BACK);
         assertThat(result.reason()).contains("slower than before");
-        endLoad();
-        assertThat(failures).isEmpty();
+        clients.stop();
+        assertThat(clients.failures).isEmpty();
         assertStillBlue(3);
     }
 
     @Test
     void shouldRollBackWhenGreenMakesErrors() throws Exception {
         service.analysis = ThresholdAnalysis.defaults();
-        startAll("b1", "g1");
+        service.startAll("b1", "g1");
         service.instances.get("g1").failsEvery = 10;
-        load(8, 1);
-        Await.until("there is something to compare with", () -> served.get() > 200);
-        SwitchResult result = result(switchTo("b1", plan("green").withBakeTime(Duration.ofSeconds(3))));
+        clients.start(8, Duration.ofMillis(20), true);
+        Await.until("there is something to compare with", () -> clients.served.get() > 200);
+        SwitchResult result = result(service.switchTo("b1", plan("green").withBakeTime(Duration.ofSeconds(3))));
         assertThat(result.outcome()).isEqualTo(ROLLED_BACK);
         assertThat(result.reason()).contains("more errors than before");
         assertRollBackIsAnIncident(service.instances.get("b1").node);
         assertStillBlue(3);
-        endLoad();
-        assertThat(failures).allSatisfy(failure -> assertThat(failure).contains("a mistake of this version"));
+        clients.stop();
+        assertThat(clients.failures).allSatisfy(failure -> assertThat(failure).contains("a mistake of this version"));
     }
 
     private static void assertRollBackIsAnIncident(HaNode node) throws Exception {
@@ -198,18 +143,18 @@ class BlueGreenTest {
             value = SwitchStep.class,
             names = {"PREPARE", "WARM", "GATE", "SWITCH", "BAKE"})
     void shouldEndWithBlueLiveWhenGreenIsKilledInAnyStep(SwitchStep step) throws Exception {
-        startAll("b1", "g1");
+        service.startAll("b1", "g1");
         One green = service.instances.get("g1");
         if (step == WARM) {
             green.warmUp = () -> {
-                Thread.sleep(500);
+                environment.sleep(TimeUnit.MILLISECONDS.toNanos(500));
                 return null;
             };
         } else if (step == GATE) {
             green.notReady = "not yet";
         }
         killWhenItBegins("b1", step, "g1");
-        SwitchResult result = result(switchTo(
+        SwitchResult result = result(service.switchTo(
                 "b1", plan("green").withTimeout(PREPARE, Duration.ofSeconds(1)).withBakeTime(Duration.ofSeconds(3))));
         assertThat(result.live()).as(result.reason()).isEqualTo("blue");
         assertThat(result.outcome()).isIn(ABORTED, ROLLED_BACK);
@@ -223,9 +168,9 @@ class BlueGreenTest {
             value = SwitchStep.class,
             names = {"PREPARE", "WARM", "GATE", "SWITCH", "BAKE", "COMMIT", "DRAIN"})
     void shouldGoOnWhenWhoeverConductsIsKilledInAnyStep(SwitchStep step) throws Exception {
-        startAll("b1", "b2", "g1");
+        service.startAll("b1", "b2", "g1");
         AtomicBoolean once = killWhenItBegins("b1", step, "b1");
-        SwitchResult result = result(switchTo("g1", plan("green")));
+        SwitchResult result = result(service.switchTo("g1", plan("green")));
         assertThat(result.outcome()).as(result.reason()).isEqualTo(COMMITTED);
         awaitKill(once);
         service.awaitLedBy("green");
@@ -233,10 +178,10 @@ class BlueGreenTest {
 
     @Test
     void shouldRollBackToTheEndWhenWhoeverConductsIsKilledMeanwhile() throws Exception {
-        startAll("b1", "b2", "g1");
+        service.startAll("b1", "b2", "g1");
         One green = service.instances.get("g1");
         CompletableFuture<SwitchResult> result =
-                switchTo("g1", plan("green").withApprovalBefore(Duration.ofSeconds(60), COMMIT));
+                service.switchTo("g1", plan("green").withApprovalBefore(Duration.ofSeconds(60), COMMIT));
         Await.until("green bakes", () -> green.blueGreen.status().step() == BAKE);
         service.awaitLedBy("green");
         AtomicBoolean once = killWhenItBegins("b1", ROLL_BACK, "b1");
@@ -248,15 +193,18 @@ class BlueGreenTest {
         service.instances.get("b2").serve(0);
     }
 
-    /** Then there is no way back by itself: the one that is left serves, whatever its colour, until somebody switches to it. */
+    /**
+     * Then there is no way back by itself: the one that is left serves, whatever its colour, until somebody switches to
+     * it.
+     */
     @ParameterizedTest
     @EnumSource(
             value = SwitchStep.class,
             names = {"COMMIT", "DRAIN"})
     void shouldGoOnAndBeSwitchedBackByHandWhenGreenIsKilledAfterTheCommit(SwitchStep step) throws Exception {
-        startAll("b1", "g1");
+        service.startAll("b1", "g1");
         AtomicBoolean once = killWhenItBegins("b1", step, "g1");
-        SwitchResult result = result(switchTo("b1", plan("green").withTimeout(COMMIT, Duration.ofSeconds(2))));
+        SwitchResult result = result(service.switchTo("b1", plan("green").withTimeout(COMMIT, Duration.ofSeconds(2))));
         awaitKill(once);
         assertThat(result.outcome()).as(result.reason()).isEqualTo(COMMITTED);
         assertThat(result.live()).isEqualTo("green");
@@ -264,7 +212,7 @@ class BlueGreenTest {
         One blue = service.instances.get("b1");
         blue.serve(0);
         blue.serve(1);
-        SwitchResult back = result(switchTo("b1", plan("blue")));
+        SwitchResult back = result(service.switchTo("b1", plan("blue")));
         assertThat(back.outcome()).as(back.reason()).isEqualTo(COMMITTED);
         service.awaitLive("blue");
         blue.serve(0);
@@ -289,8 +237,8 @@ class BlueGreenTest {
 
     @Test
     void shouldComeBackToTheLiveColourAfterATakeOver() throws Exception {
-        startAll("b1", "g1", "g2");
-        assertThat(result(switchTo("b1", plan("green"))).outcome()).isEqualTo(COMMITTED);
+        service.startAll("b1", "g1", "g2");
+        assertThat(result(service.switchTo("b1", plan("green"))).outcome()).isEqualTo(COMMITTED);
         service.awaitLedBy("green");
         String leader = service.instances.get("g1").leads() ? "g1" : "g2";
         service.kill(leader);
@@ -303,11 +251,11 @@ class BlueGreenTest {
     @Test
     void shouldNotRaiseTheFeatureLevelBeforeTheCommitAlsoWhenNobodyOldIsLeft() throws Exception {
         service.settings = builder -> builder.maxFeatureLevel(1);
-        startAll("b1");
+        service.startAll("b1");
         service.settings = builder -> builder.maxFeatureLevel(2);
-        startAll("g1");
+        service.startAll("g1");
         CompletableFuture<SwitchResult> result =
-                switchTo("g1", plan("green").withApprovalBefore(Duration.ofSeconds(30), COMMIT));
+                service.switchTo("g1", plan("green").withApprovalBefore(Duration.ofSeconds(30), COMMIT));
         One green = service.instances.get("g1");
         Await.until("green bakes", () -> green.blueGreen.status().step() == BAKE);
         service.awaitLedBy("green");
@@ -338,13 +286,13 @@ class BlueGreenTest {
     @Test
     void shouldRefuseInWordsWhatCannotBe() throws Exception {
         service.settings = builder -> builder.minInSync(2);
-        startAll("b1", "b2", "g1");
+        service.startAll("b1", "b2", "g1");
         One blue = service.instances.get("b1");
         Await.until(
                 "it is known what stands against it",
                 () -> blue.blueGreen.check("green").get(20, TimeUnit.SECONDS).stream()
                         .anyMatch(problem -> problem.contains("minInSync is 2")));
-        SwitchResult thin = result(switchTo("b1", plan("green").withTimeout(PREPARE, Duration.ofMillis(300))));
+        SwitchResult thin = result(service.switchTo("b1", plan("green").withTimeout(PREPARE, Duration.ofMillis(300))));
         assertThat(thin.outcome()).isEqualTo(ABORTED);
         assertThat(thin.reason()).contains("1 green replicas in sync, and minInSync is 2");
         assertRefused(blue.blueGreen.switchTo(plan("blue")), "already live");
@@ -352,7 +300,7 @@ class BlueGreenTest {
         assertRefused(blue.blueGreen.abort("no"), "no switch is open");
         service.start("g2");
         CompletableFuture<SwitchResult> open =
-                switchTo("b1", plan("green").withApprovalBefore(Duration.ofSeconds(30), SWITCH));
+                service.switchTo("b1", plan("green").withApprovalBefore(Duration.ofSeconds(30), SWITCH));
         Await.until("it waits", () -> blue.blueGreen.status().reason().contains("SWITCH waits for an approval"));
         assertRefused(blue.blueGreen.switchTo(plan("green")), "is open, in step GATE");
         assertRefused(blue.blueGreen.approve(DRAIN), "only of [SWITCH]");
@@ -385,85 +333,5 @@ class BlueGreenTest {
                 .configuration(TestService.GROUPS.get(0))
                 .orElseThrow()
                 .featureLevel();
-    }
-
-    private List<SwitchStep> steps(String name) {
-        return service.instances.get(name).steps.stream()
-                .map(HaEvent.ColourSwitch::step)
-                .toList();
-    }
-
-    /** The first founds the service, and is blue. */
-    private void startAll(String... names) throws Exception {
-        for (String name : names) {
-            service.start(name);
-        }
-        service.awaitLive("blue");
-        service.awaitLedBy("blue");
-    }
-
-    private static SwitchPlan plan(String colour) {
-        SwitchPlan plan = SwitchPlan.to(colour).withBakeTime(Duration.ofMillis(300));
-        for (SwitchStep step : List.of(WARM, GATE, SWITCH, COMMIT, DRAIN, ROLL_BACK)) {
-            plan = plan.withTimeout(step, Duration.ofSeconds(20));
-        }
-        return plan.withTimeout(PREPARE, Duration.ofSeconds(20));
-    }
-
-    private CompletableFuture<SwitchResult> switchTo(String asked, SwitchPlan plan) {
-        return service.instances.get(asked).blueGreen.switchTo(plan);
-    }
-
-    private static SwitchResult result(CompletableFuture<SwitchResult> future) throws Exception {
-        return future.get(60, TimeUnit.SECONDS);
-    }
-
-    /** Clients that ask an instance of the colour that is live, as far as that instance knows. */
-    private void load(int count, int tolerated) {
-        for (int i = 0; i < count; i++) {
-            int client = i;
-            Thread thread = new Thread(
-                    () -> {
-                        while (!stop.get()) {
-                            long start = System.nanoTime();
-                            try {
-                                live(client).serve(client);
-                                served.incrementAndGet();
-                                longestNanos.accumulateAndGet(System.nanoTime() - start, Math::max);
-                            } catch (Exception e) {
-                                failures.add(String.valueOf(e));
-                                if (tolerated == 0) {
-                                    return;
-                                }
-                            }
-                        }
-                    },
-                    "client-" + client);
-            thread.start();
-            clients.add(thread);
-        }
-    }
-
-    private One live(int client) {
-        List<One> live = service.instances.values().stream()
-                .filter(one -> one.blueGreen.isLive())
-                .toList();
-        return live.isEmpty() ? service.any() : live.get(client % live.size());
-    }
-
-    private long longestOf(Duration time) throws Exception {
-        long until = System.nanoTime() + time.toNanos();
-        longestNanos.set(0);
-        Await.until("time passes under load", () -> System.nanoTime() - until > 0);
-        return longestNanos.get();
-    }
-
-    private void endLoad() throws InterruptedException {
-        stop.set(true);
-        for (Thread client : clients) {
-            client.join(30_000);
-            assertThat(client.isAlive()).as("%s has ended", client.getName()).isFalse();
-        }
-        clients.clear();
     }
 }

@@ -6,27 +6,35 @@ import static dev.handover.event.HaEvent.SwitchStep.DRAIN;
 import static dev.handover.event.HaEvent.SwitchStep.GATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Tier;
+import dev.handover.Await;
+import dev.handover.TestEnvironment;
 import dev.handover.event.HaEvent.SwitchStep;
+import dev.handover.internal.Environment;
+import dev.handover.replication.Simulated;
 import dev.handover.takeover.bluegreen.TestService.One;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Hooks that do not return, after the warm-up, which {@link BlueGreenTest} has: at the gate nothing is switched, and after the commit nothing is taken back; clients are served all the while. */
+/**
+ * Hooks that do not return, after the warm-up, which {@link BlueGreenTest} has: at the gate nothing is switched, and
+ * after the commit nothing is taken back; clients are served all the while.
+ */
 @Timeout(120)
+@Simulated
 class HangingHooksTest {
+    private final Environment environment = TestEnvironment.current();
     private final TestService service = new TestService();
-    private final CountDownLatch released = new CountDownLatch(1);
+    private final CompletableFuture<Boolean> released = environment.newFuture();
 
     @AfterEach
     void end() {
-        released.countDown();
+        released.complete(true);
         service.close();
     }
 
@@ -50,7 +58,7 @@ class HangingHooksTest {
     private Callable<Void> hanging(CountDownLatch interrupted) {
         return () -> {
             try {
-                released.await();
+                released.get();
             } catch (InterruptedException e) {
                 interrupted.countDown();
                 throw e;
@@ -68,7 +76,7 @@ class HangingHooksTest {
         assertThat(hung.outcome()).isEqualTo(ABORTED);
         assertThat(hung.reason()).contains("g1");
         assertThat(hung.live()).isEqualTo("blue");
-        assertThat(interrupted.await(20, TimeUnit.SECONDS)).as("interrupted").isTrue();
+        Await.open("the hook is interrupted", interrupted);
         both[0].serve(0);
         service.awaitLedBy("blue");
 
@@ -80,13 +88,12 @@ class HangingHooksTest {
 
     /** One that cannot be stopped blocks this instance's later switches, and nothing else. */
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldSayThatAHookHasNotReturnedYetWhenItIgnoresThatItIsInterrupted() throws Exception {
         One[] both = both();
         both[1].whenAsked = () -> {
-            while (released.getCount() > 0) {
+            while (!released.isDone()) {
                 try {
-                    released.await();
+                    released.get();
                 } catch (InterruptedException e) {
                     // that is what is tested
                 }
@@ -99,7 +106,7 @@ class HangingHooksTest {
         assertThat(again.reason()).contains("g1").contains("has not returned");
         both[0].serve(0);
         service.awaitLedBy("blue");
-        released.countDown();
+        released.complete(true);
         SwitchResult well = switchToGreen(GATE, Duration.ofSeconds(20));
         assertThat(well.outcome()).as(well.reason()).isEqualTo(COMMITTED);
     }
@@ -113,7 +120,7 @@ class HangingHooksTest {
         assertThat(hung.outcome()).as(hung.reason()).isEqualTo(COMMITTED);
         assertThat(hung.reason()).contains("b1");
         assertThat(hung.live()).isEqualTo("green");
-        assertThat(interrupted.await(20, TimeUnit.SECONDS)).as("interrupted").isTrue();
+        Await.open("the hook is interrupted", interrupted);
         both[1].serve(0);
         service.awaitLedBy("green");
     }

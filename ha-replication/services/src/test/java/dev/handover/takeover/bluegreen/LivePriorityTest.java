@@ -7,23 +7,29 @@ import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.Tier;
+import dev.handover.TestEnvironment;
 import dev.handover.event.HaEvent.SwitchStep;
+import dev.handover.internal.Environment;
+import dev.handover.replication.Simulated;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Instances of different priorities (R23): the live colour leads whatever they are, and among its instances they decide. */
+/**
+ * Instances of different priorities (R23): the live colour leads whatever they are, and among its instances they
+ * decide.
+ */
 @Timeout(120)
+@Simulated
 class LivePriorityTest {
     /** Ten of these after it is in sync a preferred node is given the leadership. */
     private static final Duration FAILURE_TIMEOUT = Duration.ofMillis(250);
 
+    private final Environment environment = TestEnvironment.current();
     private final TestService service = new TestService();
 
     @AfterEach
@@ -49,7 +55,7 @@ class LivePriorityTest {
         Map<GroupId, Long> before = new TreeMap<>();
         TestService.GROUPS.forEach(group -> before.put(
                 group, service.store.configuration(group).orElseThrow().epoch()));
-        long end = System.nanoTime() + time.toNanos();
+        long end = environment.nanoTime() + time.toNanos();
         Await.until("time passes", () -> {
             for (GroupId group : TestService.GROUPS) {
                 Configuration now = service.store.configuration(group).orElseThrow();
@@ -57,13 +63,12 @@ class LivePriorityTest {
                     seen.put(group + " " + now.epoch(), now.reason());
                 }
             }
-            return System.nanoTime() - end > 0;
+            return environment.nanoTime() - end > 0;
         });
         return seen;
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldBeLedByTheLiveColourThoughTheOtherHasTheHigherPriority() throws Exception {
         start("b1", 9);
         start("g1", 0);

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
-import dev.handover.Tier;
+import dev.handover.TestThread;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.MailMachine;
 import dev.handover.replication.Recipient;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import dev.handover.replication.VotingNodes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,19 +25,18 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Both versions of a service have the outbox, and only the live one delivers it. */
 @Timeout(120)
+@Simulated
 class OutboxBlueGreenTest {
     private static final GroupId GROUP = GroupId.of("orders");
 
     @Test
-    @Tag(Tier.SYSTEM)
-    void shouldDeliverThroughTheLiveColourOnly(@TempDir Path directory) throws Exception {
+    void shouldDeliverThroughTheLiveColourOnly() throws Exception {
+        Path directory = SimulatedTests.directory();
         Recipient recipient = new Recipient();
         List<String> colours = new CopyOnWriteArrayList<>(); // of each call
         Map<String, ReplicatedLog> logs = new ConcurrentHashMap<>();
@@ -67,13 +68,12 @@ class OutboxBlueGreenTest {
                             && blue.check("green").get(20, TimeUnit.SECONDS).isEmpty());
             AtomicBoolean ended = new AtomicBoolean();
             List<String> written = new CopyOnWriteArrayList<>();
-            Thread writer = new Thread(() -> {
+            TestThread<Void> writer = TestThread.run(() -> {
                 for (int i = 0; !ended.get(); i++) {
                     logs.get("green").submit(("m" + i).getBytes(UTF_8)).join();
                     written.add("m" + i);
                 }
             });
-            writer.start();
             Await.until("blue delivers", () -> recipient.inOrder().size() > 50);
             SwitchResult result = blue.switchTo(SwitchPlan.to("green").withBakeTime(Duration.ofMillis(100)))
                     .get(60, TimeUnit.SECONDS);
@@ -81,7 +81,7 @@ class OutboxBlueGreenTest {
             int before = recipient.inOrder().size();
             Await.until("green delivers", () -> recipient.inOrder().size() > before + 50);
             ended.set(true);
-            writer.join();
+            writer.get();
             Await.until("all arrive", () -> recipient.inOrder().size() == written.size());
             assertThat(recipient.inOrder())
                     .isEqualTo(IntStream.range(0, written.size())

@@ -1,15 +1,27 @@
 package dev.handover.takeover.bluegreen;
 
+import static dev.handover.event.HaEvent.SwitchStep.COMMIT;
+import static dev.handover.event.HaEvent.SwitchStep.DRAIN;
+import static dev.handover.event.HaEvent.SwitchStep.GATE;
+import static dev.handover.event.HaEvent.SwitchStep.PREPARE;
+import static dev.handover.event.HaEvent.SwitchStep.ROLL_BACK;
+import static dev.handover.event.HaEvent.SwitchStep.SWITCH;
+import static dev.handover.event.HaEvent.SwitchStep.WARM;
+
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.TestEnvironment;
 import dev.handover.event.HaEvent;
+import dev.handover.event.HaEvent.SwitchStep;
+import dev.handover.internal.Environment;
 import dev.handover.replication.Command;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.InMemoryConfigurationStore;
 import dev.handover.replication.InMemoryNetwork;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.SimulatedTests;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.TestNodes;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -32,9 +45,11 @@ final class TestService implements AutoCloseable {
     static final List<GroupId> GROUPS = List.of(GroupId.of("orders"), GroupId.of("stock"));
     static final Duration LIMIT = Duration.ofSeconds(30);
 
-    final InMemoryConfigurationStore store = new InMemoryConfigurationStore();
-    final InMemoryNetwork network = new InMemoryNetwork();
-    final TestNodes nodes = new TestNodes();
+    private final Environment environment = TestEnvironment.current();
+    final InMemoryConfigurationStore store = new InMemoryConfigurationStore(environment);
+    final InMemoryNetwork network = new InMemoryNetwork(environment);
+    final TestNodes nodes = new TestNodes(environment);
+    private final Path unused = environment == Environment.SYSTEM ? Path.of("unused") : SimulatedTests.directory();
     final Map<String, One> instances = new ConcurrentHashMap<>();
     Consumer<HaNode.Builder> settings = builder -> {};
     /** Passes without traffic; to be set before the start. */
@@ -102,7 +117,8 @@ final class TestService implements AutoCloseable {
 
         /** What the service does for a client. */
         void serve(int client) throws Exception {
-            long start = System.nanoTime();
+            Environment environment = TestEnvironment.current();
+            long start = environment.nanoTime();
             boolean failed = true;
             try {
                 if (failsEvery > 0 && requests.incrementAndGet() % failsEvery == 0) {
@@ -112,7 +128,8 @@ final class TestService implements AutoCloseable {
                 failed = false;
             } finally {
                 traffic.record(
-                        toldMillis > 0 ? TimeUnit.MILLISECONDS.toNanos(toldMillis) : System.nanoTime() - start, failed);
+                        toldMillis > 0 ? TimeUnit.MILLISECONDS.toNanos(toldMillis) : environment.nanoTime() - start,
+                        failed);
             }
         }
 
@@ -128,7 +145,7 @@ final class TestService implements AutoCloseable {
                 .configurationStore(store.connect())
                 .transport(network.transport())
                 .failureTimeout(Duration.ofSeconds(3)) // a busy machine is no failure; the dead refuse connections
-                .dataDirectory(Path.of("unused"));
+                .dataDirectory(unused);
         settings.accept(nodes.inMemory(builder));
         HaNode node = builder.start();
         One one = new One(name, node);
@@ -163,6 +180,31 @@ final class TestService implements AutoCloseable {
         return one;
     }
 
+    /** Starts instances. The first one founds the service, and is blue. */
+    void startAll(String... names) throws Exception {
+        for (String name : names) {
+            start(name);
+        }
+        awaitLive("blue");
+        awaitLedBy("blue");
+    }
+
+    static SwitchPlan plan(String colour) {
+        SwitchPlan plan = SwitchPlan.to(colour).withBakeTime(Duration.ofMillis(300));
+        for (SwitchStep step : List.of(WARM, GATE, SWITCH, COMMIT, DRAIN, ROLL_BACK)) {
+            plan = plan.withTimeout(step, Duration.ofSeconds(20));
+        }
+        return plan.withTimeout(PREPARE, Duration.ofSeconds(20));
+    }
+
+    CompletableFuture<SwitchResult> switchTo(String asked, SwitchPlan plan) {
+        return instances.get(asked).blueGreen.switchTo(plan);
+    }
+
+    static SwitchResult result(CompletableFuture<SwitchResult> future) throws Exception {
+        return future.get(60, TimeUnit.SECONDS);
+    }
+
     static String colour(String name) {
         return name.startsWith("b") ? "blue" : "green";
     }
@@ -171,14 +213,12 @@ final class TestService implements AutoCloseable {
     void kill(String name) {
         One one = instances.remove(name);
         if (one != null) {
-            Thread killer = new Thread(
-                    () -> {
+            environment
+                    .newThread("kill-" + name, () -> {
                         TestNodes.crash(one.node);
                         one.blueGreen.close();
-                    },
-                    "kill-" + name);
-            killer.setDaemon(true);
-            killer.start();
+                    })
+                    .start();
         }
     }
 

@@ -6,14 +6,19 @@ import static dev.handover.event.HaEvent.SwitchStep.GATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.event.HaEvent.SwitchStep;
+import dev.handover.replication.Simulated;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Hooks that throw after the warm-up, which {@link BlueGreenTest} has: at the gate nothing is switched, and after the commit nothing is taken back. */
+/**
+ * Hooks that throw after the warm-up, which {@link BlueGreenTest} has: at the gate nothing is switched, and after the
+ * commit nothing is taken back.
+ */
 @Timeout(120)
+@Simulated
 class ThrowingHooksTest {
     private final TestService service = new TestService();
 

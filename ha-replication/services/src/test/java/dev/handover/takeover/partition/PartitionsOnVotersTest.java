@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.NodeId;
-import dev.handover.Tier;
+import dev.handover.TestThread;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import dev.handover.replication.VotingNodes;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -20,16 +22,16 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Partitions without another service: the instances are the voters. */
 @Timeout(120)
+@Simulated
 class PartitionsOnVotersTest {
     @Test
-    void shouldSpreadPartitionsAndTakeOverThoseOfADeadInstance(@TempDir Path directory) throws Exception {
+    void shouldSpreadPartitionsAndTakeOverThoseOfADeadInstance() throws Exception {
+        Path directory = SimulatedTests.directory();
         List<Partitions> instances = new ArrayList<>();
         try (VotingNodes nodes = new VotingNodes(directory)) {
             for (HaNode node : nodes.startVoters(builder -> {})) {
@@ -58,21 +60,14 @@ class PartitionsOnVotersTest {
 
     /** The first instance of a new cluster is started before the other voters run. */
     @Test
-    @Tag(Tier.SYSTEM)
-    void shouldWaitForTheOtherVoters(@TempDir Path directory) throws Exception {
+    void shouldWaitForTheOtherVoters() throws Exception {
+        Path directory = SimulatedTests.directory();
         try (VotingNodes nodes = new VotingNodes(directory)) {
             HaNode first = nodes.start("a", builder -> {});
-            CompletableFuture<Partitions> started = new CompletableFuture<>();
-            new Thread(() -> {
-                        try {
-                            started.complete(Partitions.builder(first, "carts", 2)
-                                    .stateMachines(partition -> command -> command.payload())
-                                    .start());
-                        } catch (RuntimeException e) {
-                            started.completeExceptionally(e);
-                        }
-                    })
-                    .start();
+            CompletableFuture<Partitions> started = TestThread.call(() -> Partitions.builder(first, "carts", 2)
+                            .stateMachines(partition -> command -> command.payload())
+                            .start())
+                    .result();
             assertThatThrownBy(() -> started.get(3, TimeUnit.SECONDS)) // longer than one request to the voters
                     .isInstanceOf(TimeoutException.class);
             nodes.start("b", builder -> {});

@@ -7,11 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.NodeId;
-import dev.handover.Repetitions;
 import dev.handover.ReplicaClosedException;
-import dev.handover.Tier;
+import dev.handover.TestEnvironment;
+import dev.handover.TestThread;
 import dev.handover.TransferRefusedException;
+import dev.handover.internal.Environment;
+import dev.handover.replication.Simulated;
 import dev.handover.takeover.partition.TestInstances.One;
+import dev.handover.testkit.internal.SimulatedProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,12 +30,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
+@Simulated
 class PartitionsTest {
+    private final Environment environment = TestEnvironment.current();
     private final TestInstances instances = new TestInstances();
 
     @AfterEach
@@ -47,12 +51,9 @@ class PartitionsTest {
         instances.awaitLoad(Map.of("a", 12));
         instances.start("b");
         instances.awaitLoad(Map.of("a", 6, "b", 6));
-        long startNanos = System.nanoTime();
         One c = instances.start("c");
         instances.awaitLoad(Map.of("a", 4, "b", 4, "c", 4));
-        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
         instances.awaitSettled();
-        System.out.println("a third instance of 12 partitions has its share " + millis + " ms after its start");
         long refused = instances.running.values().stream()
                 .mapToLong(one -> one.partitions().balance().refused())
                 .sum();
@@ -78,8 +79,6 @@ class PartitionsTest {
     }
 
     @Test
-    @Tag(Repetitions.TAG)
-    @Tag(Tier.SYSTEM)
     void shouldTakeOverAtOnceLoseNoAcknowledgedWriteAndSpreadOnlyAfterTheDelay() throws Exception {
         AtomicLong time = new AtomicLong();
         instances.settings = builder -> builder.delay(Duration.ofHours(1)).nanoTime(time::get);
@@ -92,10 +91,10 @@ class PartitionsTest {
         Map<String, Boolean> acknowledged = new ConcurrentHashMap<>();
         List<Throwable> failures = new CopyOnWriteArrayList<>();
         AtomicBoolean stop = new AtomicBoolean();
-        List<Thread> writers = new ArrayList<>();
+        List<TestThread<Void>> writers = new ArrayList<>();
         for (String name : List.of("b", "c")) {
             Partitions through = instances.running.get(name).partitions();
-            writers.add(new Thread(() -> {
+            writers.add(TestThread.run(() -> {
                 for (int i = 0; !stop.get(); i++) {
                     String key = name + i;
                     try {
@@ -108,26 +107,23 @@ class PartitionsTest {
                 }
             }));
         }
-        writers.forEach(Thread::start);
         Await.until(instances.withLoad("writes"), () -> acknowledged.size() > 200);
 
         long movedBefore = instances.running.get("b").partitions().balance().moved()
                 + instances.running.get("c").partitions().balance().moved();
-        long killNanos = System.nanoTime();
+        long killNanos = environment.nanoTime();
         instances.kill("a");
         Partitions b = instances.running.get("b").partitions();
         for (int i = 0; i < b.count(); i++) {
             b.log(i).submit(bytes("after " + i)).get(20, TimeUnit.SECONDS);
         }
-        long ledMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killNanos);
-        System.out.println(
-                "every partition is led again and written to " + ledMillis + " ms after the kill of one of three");
-        assertThat(ledMillis).as("the bar is one second on a quiet machine").isLessThan(Repetitions.of(20_000, 1000));
+        long ledMillis = TimeUnit.NANOSECONDS.toMillis(environment.nanoTime() - killNanos);
+        assertThat(ledMillis).as("until every partition is written to again").isLessThan(1000);
         int later = acknowledged.size();
         Await.until(instances.withLoad("more writes"), () -> acknowledged.size() > later + 200);
         stop.set(true);
-        for (Thread writer : writers) {
-            writer.join(30_000);
+        for (TestThread<Void> writer : writers) {
+            writer.get();
         }
         assertThat(failures).isEmpty();
         Partitions c = instances.running.get("c").partitions();
@@ -231,10 +227,11 @@ class PartitionsTest {
         b.partitions().onTable(told::add);
         instances.awaitLoad(Map.of("a", 6, "b", 6));
         One a = instances.running.remove("a");
+        SimulatedProcess process = (SimulatedProcess) environment;
+        assertThat(process.threadNames()).contains("handover-a-partitions-p");
         a.partitions().close();
         a.partitions().close();
-        assertThat(Thread.getAllStackTraces().keySet())
-                .noneMatch(thread -> thread.getName().equals("handover-a-partitions-p"));
+        assertThat(process.threadNames()).doesNotContain("handover-a-partitions-p");
         a.node().close();
         instances.awaitLoad(Map.of("b", 12));
         Await.until(
@@ -245,7 +242,6 @@ class PartitionsTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldGiveAllAwayWithoutStoppingAndTakeNoneUntilItIsResumed() throws Exception {
         instances.settings = builder -> builder.movesAtMost(2);
         One a = instances.start("a");

@@ -7,6 +7,7 @@ import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.Simulated;
 import dev.handover.takeover.partition.TestInstances.One;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
+@Simulated
 class SlowInstanceTest {
     @Test
     void shouldBalanceOverTheOthersWhileAnInstanceIsSlow() throws Exception {

@@ -3,11 +3,14 @@ package dev.handover.takeover.partition;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.TestEnvironment;
 import dev.handover.event.HaEvent;
+import dev.handover.internal.Environment;
 import dev.handover.replication.Command;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.InMemoryConfigurationStore;
 import dev.handover.replication.InMemoryNetwork;
+import dev.handover.replication.SimulatedTests;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.TestNodes;
 import java.nio.charset.StandardCharsets;
@@ -22,13 +25,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Instances of a service with partitions, in one JVM, over memory only. */
+/** Instances of a service with partitions, in a simulated process, over memory only. */
 final class TestInstances implements AutoCloseable {
     static final Duration LIMIT = Duration.ofSeconds(30);
 
-    final InMemoryConfigurationStore store = new InMemoryConfigurationStore();
-    final InMemoryNetwork network = new InMemoryNetwork();
-    final TestNodes nodes = new TestNodes();
+    private final Environment environment = TestEnvironment.current();
+    final InMemoryConfigurationStore store = new InMemoryConfigurationStore(environment);
+    final InMemoryNetwork network = new InMemoryNetwork(environment);
+    final TestNodes nodes = new TestNodes(environment);
+    private final Path unused = SimulatedTests.directory();
     final Map<String, One> running = new TreeMap<>();
     Consumer<Partitions.Builder> settings = builder -> {};
     /** Most transfers that one instance had under way at the same time. */
@@ -72,7 +77,7 @@ final class TestInstances implements AutoCloseable {
                 .transport(network.transport())
                 .failureTimeout(Duration.ofSeconds(3)) // a busy machine is no failure; the dead refuse connections
                 .commandTimeout(Duration.ofSeconds(20))
-                .dataDirectory(Path.of("unused"));
+                .dataDirectory(unused);
         ofNode.accept(nodes.inMemory(builder));
         HaNode node = builder.start();
         Set<GroupId> underWay = new HashSet<>(); // of the event thread

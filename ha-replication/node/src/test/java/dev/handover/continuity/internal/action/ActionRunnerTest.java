@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.NodeId;
+import dev.handover.TestEnvironment;
+import dev.handover.TestThread;
 import dev.handover.continuity.ActionReport;
 import dev.handover.continuity.ActionReport.Outcome;
 import dev.handover.continuity.EvidenceScope;
@@ -18,6 +20,7 @@ import dev.handover.continuity.internal.incident.IncidentMerge;
 import dev.handover.coordination.InMemoryRecords;
 import dev.handover.coordination.RecordStore;
 import dev.handover.internal.Environment;
+import dev.handover.replication.Simulated;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -26,11 +29,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -39,17 +41,18 @@ import org.junit.jupiter.api.Timeout;
 
 /** The rules for the application's actions, on two nodes whose clock is moved by hand. */
 @Timeout(60)
+@Simulated
 class ActionRunnerTest {
     private static final NodeId A = NodeId.of("a");
     private static final NodeId B = NodeId.of("b");
     private static final EvidenceScope SCOPE = new EvidenceScope("shop", "", group -> "", null, Targets.NONE);
 
-    private final ExecutorService storeThread = Executors.newSingleThreadExecutor();
-    private final ExecutorService nodes = Executors.newCachedThreadPool();
+    private final Environment environment = TestEnvironment.current();
+    private final ExecutorService storeThread = environment.newPool("store", 1, Duration.ofMinutes(1));
     private volatile boolean isReachable = true;
-    private final RecordStore records = new InMemoryRecords(storeThread).connect(() -> isReachable);
-    private final DrillStore drills = new DrillStore(Environment.SYSTEM, records, null);
-    private final ActionStore store = new ActionStore(Environment.SYSTEM, A, records, SCOPE);
+    private final RecordStore records = new InMemoryRecords(storeThread, environment).connect(() -> isReachable);
+    private final DrillStore drills = new DrillStore(environment, records, null);
+    private final ActionStore store = new ActionStore(environment, A, records, SCOPE);
     private final AtomicLong millis = new AtomicLong(1_800_000_000_000L);
     private final List<Incident> incidents = new CopyOnWriteArrayList<>();
     private final List<String> ran = new CopyOnWriteArrayList<>();
@@ -65,12 +68,11 @@ class ActionRunnerTest {
                 () -> isStopped,
                 millis::get,
                 () -> TimeUnit.MILLISECONDS.toNanos(millis.get()));
-        return new ActionRunner(Environment.SYSTEM, node, records, SCOPE, sources);
+        return new ActionRunner(environment, node, records, SCOPE, sources);
     }
 
     @AfterEach
     void close() {
-        nodes.shutdownNow();
         a.close();
         b.close();
         storeThread.shutdownNow();
@@ -84,7 +86,7 @@ class ActionRunnerTest {
     private void hang(Trouble trouble) {
         begun.countDown();
         try {
-            new CountDownLatch(1).await();
+            environment.sleep(Environment.FOREVER);
         } catch (InterruptedException e) {
             interrupted.countDown();
         }
@@ -125,16 +127,13 @@ class ActionRunnerTest {
 
     private void settle() throws Exception {
         for (int i = 0; i < 2; i++) { // a task of the store may queue the notification
-            storeThread.submit(() -> {}).get();
+            Await.get(CompletableFuture.runAsync(() -> {}, storeThread));
         }
     }
 
-    private Future<?> lookMeanwhile(ActionRunner node) throws Exception {
+    private TestThread<Void> lookMeanwhile(ActionRunner node) throws Exception {
         settle();
-        return nodes.submit(() -> {
-            node.look();
-            return null;
-        });
+        return TestThread.run(node::look);
     }
 
     private List<Outcome> outcomes() throws Exception {
@@ -162,7 +161,7 @@ class ActionRunnerTest {
         onBoth("page", true);
         for (int i = 1; i <= 10; i++) {
             open(breaker(A, "db"), breaker(B, "db"));
-            for (Future<?> looked : List.of(lookMeanwhile(a), lookMeanwhile(b))) {
+            for (TestThread<Void> looked : List.of(lookMeanwhile(a), lookMeanwhile(b))) {
                 looked.get();
             }
             assertThat(ran).hasSize(i);
@@ -244,9 +243,9 @@ class ActionRunnerTest {
     void shouldRecordTheEndOfAnActionWhenItsNodeIsClosed() throws Exception {
         open(breaker(A, "db"));
         a.add(Kind.BREAKER, "hangs", false, this::hang);
-        begun.await();
+        Await.open("the action begins", begun);
         a.close();
-        interrupted.await();
+        Await.open("the action is interrupted", interrupted);
         Await.until("it is recorded", () -> outcomes().equals(List.of(Outcome.STOPPED)));
     }
 
@@ -268,13 +267,13 @@ class ActionRunnerTest {
         a.addWithoutThread(Kind.BREAKER, "hangs", false, this::hang);
         b.addWithoutThread(Kind.BREAKER, "next", false, trouble -> ran.add("next"));
         open(breaker(A, "db"), breaker(B, "db"));
-        Future<?> looked = lookMeanwhile(a);
-        begun.await();
+        TestThread<Void> looked = lookMeanwhile(a);
+        Await.open("the action begins", begun);
         look(b);
         assertThat(ran).isEmpty();
 
         pass(Duration.ofSeconds(61));
-        interrupted.await();
+        Await.open("the action is interrupted", interrupted);
         looked.get();
         look(b);
 
@@ -286,10 +285,10 @@ class ActionRunnerTest {
         a.addWithoutThread(Kind.BREAKER, "recycle", false, this::hang);
         b.addWithoutThread(Kind.BREAKER, "recycle", false, trouble -> ran.add("again"));
         open(breaker(A, "db"), breaker(B, "db"));
-        Future<?> looked = lookMeanwhile(a);
-        begun.await();
-        looked.cancel(true);
-        interrupted.await();
+        TestThread<Void> looked = lookMeanwhile(a);
+        Await.open("the action begins", begun);
+        looked.interrupt();
+        Await.open("the action is interrupted", interrupted);
         look(b);
         pass(Duration.ofSeconds(119));
         look(b);
@@ -309,10 +308,10 @@ class ActionRunnerTest {
         assertThat(outcomes()).isEmpty();
 
         drills.change(state -> state.withStop(null));
-        Future<?> looked = lookMeanwhile(a);
-        begun.await();
+        TestThread<Void> looked = lookMeanwhile(a);
+        Await.open("the action begins", begun);
         isStopped = true;
-        interrupted.await();
+        Await.open("the action is interrupted", interrupted);
         looked.get();
         assertThat(outcomes()).containsExactly(Outcome.STOPPED);
     }
