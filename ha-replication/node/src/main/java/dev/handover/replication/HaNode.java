@@ -353,7 +353,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      * @throws IllegalStateException if this node has not joined the group
      */
     public void favour(GroupId group, Set<NodeId> nodes) {
-        runtime.peers().favour(joined(group), nodes);
+        joined(group).ranks().favour(nodes);
     }
 
     /**
@@ -365,7 +365,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      */
     public SortedMap<NodeId, Integer> leaderRanks(GroupId group) {
         Replica replica = runtime.replica(group);
-        return replica == null ? new TreeMap<>() : runtime.peers().ranks(replica);
+        return replica == null ? new TreeMap<>() : replica.ranks().known();
     }
 
     /**

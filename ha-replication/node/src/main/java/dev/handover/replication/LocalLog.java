@@ -16,6 +16,7 @@ import dev.handover.replication.internal.calls.Submission;
 import dev.handover.replication.internal.context.ReadRequest;
 import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.internal.node.Replica;
+import dev.handover.replication.internal.node.ReplicaCalls;
 import dev.handover.replication.internal.replica.MachineHost;
 import dev.handover.replication.internal.requests.Reads;
 import dev.handover.replication.internal.state.SnapshotQuestion;
@@ -42,6 +43,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder {
     private final NodeRuntime node;
     private final Environment environment;
     private final Replica replica;
+    private final ReplicaCalls calls;
     private final Reads reads;
     private final StateMachine stateMachine;
     private final long commandTimeoutNanos;
@@ -51,7 +53,8 @@ final class LocalLog implements ReplicatedLog, Environment.Holder {
         this.node = node;
         environment = node.environment();
         this.replica = replica;
-        reads = replica.reads();
+        calls = replica.calls();
+        reads = calls.reads();
         this.stateMachine = stateMachine;
         commandTimeoutNanos = node.options().commandTimeout().toNanos();
         HostedStateMachine hosted = replica.hosted();
@@ -74,7 +77,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder {
 
     @Override
     public CompletableFuture<byte[]> submit(byte[] command) {
-        return submit(command, replica.commands().own());
+        return submit(command, calls.commands().own());
     }
 
     CompletableFuture<byte[]> submit(byte[] command, CallerSession session) {
@@ -94,7 +97,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder {
 
     @Override
     public void submit(ByteBuffer command, CommandCallback callback) {
-        submit(command, callback, replica.commands().own());
+        submit(command, callback, calls.commands().own());
     }
 
     void submit(ByteBuffer command, CommandCallback callback, CallerSession session) {
@@ -102,7 +105,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder {
         HandoverException refusal = enter(command.remaining());
         if (refusal == null) {
             Submission submission = newSubmission(session, callback);
-            replica.payloads().place(command, submission);
+            calls.payloads().place(command, submission);
             refusal = post(submission);
         }
         if (refusal != null) {
@@ -122,11 +125,11 @@ final class LocalLog implements ReplicatedLog, Environment.Holder {
             return ended;
         }
         HandoverException removal = replica.removal();
-        HandoverException refusal = removal != null ? removal : replica.siteRefusal();
+        HandoverException refusal = removal != null ? removal : calls.siteRefusal();
         if (refusal != null) {
             return refusal;
         }
-        return replica.admission().enter(bytes) ? null : overloaded("commands and reads are in progress here");
+        return calls.admission().enter(bytes) ? null : overloaded("commands and reads are in progress here");
     }
 
     private Submission newSubmission(CallerSession session, CommandCallback callback) {
@@ -149,7 +152,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder {
     }
 
     PayloadPool payloads() {
-        return replica.payloads();
+        return calls.payloads();
     }
 
     @Override
@@ -215,7 +218,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder {
     public EventLoopLog onEventLoop(Executor eventLoop) {
         EventLoopPort port =
                 new EventLoopPort(node.loop(), node.applier(), Objects.requireNonNull(eventLoop, "eventLoop"));
-        return new LocalEventLoopLog(this, replica.commands().newSession(port));
+        return new LocalEventLoopLog(this, calls.commands().newSession(port));
     }
 
     @Override
@@ -273,7 +276,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder {
             return failed(ended);
         }
         ReadRequest<T> read = new ReadRequest<>(reads, environment.nanoTime() + commandTimeoutNanos, true, reader);
-        if (!read.enter(replica.admission())) {
+        if (!read.enter(calls.admission())) {
             return failed(overloaded("commands and reads are in progress here"));
         }
         begin.accept(read);
@@ -281,11 +284,10 @@ final class LocalLog implements ReplicatedLog, Environment.Holder {
     }
 
     private OverloadedException overloaded(String what) {
-        return new OverloadedException(
-                replica.label() + " " + replica.admission().count() + " " + what + ", at most "
-                        + replica.admission().maxCount() + " (maxPendingCommands) with "
-                        + node.options().maxPendingBytes()
-                        + " bytes (maxPendingBytes) may be; it was not applied, try again when some are answered");
+        return new OverloadedException(replica.label() + " " + calls.admission().count() + " " + what + ", at most "
+                + calls.admission().maxCount() + " (maxPendingCommands) with "
+                + node.options().maxPendingBytes()
+                + " bytes (maxPendingBytes) may be; it was not applied, try again when some are answered");
     }
 
     private <T> CompletableFuture<T> failed(RuntimeException reason) {
@@ -308,7 +310,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder {
                     replica.label() + " " + MAX_SESSIONS + " sessions are open here; close some, or share them"));
         }
         CompletableFuture<Session> opened = new Answer<>(node.applier());
-        opened.complete(new LocalSession(this, replica.commands().newSession()));
+        opened.complete(new LocalSession(this, calls.commands().newSession()));
         return opened;
     }
 
@@ -379,22 +381,22 @@ final class LocalLog implements ReplicatedLog, Environment.Holder {
 
     @Override
     public CompletableFuture<TransferResult> transferTo(NodeId target) {
-        return replica.leadershipTransfers().ask(Objects.requireNonNull(target, "target"));
+        return calls.leadershipTransfers().ask(Objects.requireNonNull(target, "target"));
     }
 
     @Override
     public CompletableFuture<TransferResult> handOver() {
-        return replica.leadershipTransfers().ask(null);
+        return calls.leadershipTransfers().ask(null);
     }
 
     @Override
     public CompletableFuture<GroupStatus> removeMember(NodeId member) {
-        return replica.memberChanges().ask(Objects.requireNonNull(member, "member"), true);
+        return calls.memberChanges().ask(Objects.requireNonNull(member, "member"), true);
     }
 
     @Override
     public CompletableFuture<GroupStatus> admitMember(NodeId member) {
-        return replica.memberChanges().ask(Objects.requireNonNull(member, "member"), false);
+        return calls.memberChanges().ask(Objects.requireNonNull(member, "member"), false);
     }
 
     @Override

@@ -32,6 +32,6 @@ record OutboxLink(Replica replica, GroupLeadership leadership) implements Outbox
 
     @Override
     public void acknowledge(long upTo) {
-        replica.delivered(upTo);
+        replica.calls().delivered(upTo);
     }
 }

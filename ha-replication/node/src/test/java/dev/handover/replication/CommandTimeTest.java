@@ -59,7 +59,7 @@ class CommandTimeTest {
         Replica replica = runtime.replica(TestCluster.GROUP);
         Await.until("node " + node.node().id() + " rests", () -> {
             CompletableFuture<Boolean> ticked = newFuture();
-            runtime.loop().run(() -> ticked.complete(replica.isTicked()));
+            runtime.loop().run(() -> ticked.complete(replica.driver().isTicked()));
             return !Await.get(ticked);
         });
     }

@@ -108,7 +108,7 @@ class RestingGroupsTest {
             NodeRuntime runtime = node.runtime();
             for (Replica replica : runtime.replicas()) {
                 CompletableFuture<Long> settled = newFuture();
-                runtime.loop().run(() -> settled.complete(replica.settledIndex()));
+                runtime.loop().run(() -> settled.complete(replica.driver().settledIndex()));
                 assertThat(settled.get(30, TimeUnit.SECONDS))
                         .isEqualTo(replica.status().lastIndex());
             }

@@ -4,7 +4,6 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.internal.Environment;
 import dev.handover.replication.internal.node.NodeRuntime;
-import dev.handover.replication.internal.node.Replica;
 import dev.handover.replication.internal.threads.Worker;
 import java.time.Duration;
 import java.util.List;
@@ -78,7 +77,7 @@ public final class TestNodes {
     public static void tick(HaNode node) throws Exception {
         AtomicBoolean ticked = new AtomicBoolean();
         boolean taken = node.runtime().loop().tryRun(() -> {
-            node.runtime().replicas().forEach(Replica::tick);
+            node.runtime().replicas().forEach(replica -> replica.driver().tick());
             ticked.set(true);
         });
         if (taken) {

@@ -72,15 +72,15 @@ final class AdminRequests {
         }
     }
 
-    private static CompletableFuture<String> done(Replica replica, AdminRequest request) {
+    private CompletableFuture<String> done(Replica replica, AdminRequest request) {
         return switch (request.verb()) {
             case STATUS ->
                 CompletableFuture.completedFuture(status(replica.status())
-                        + "\ndraining=" + replica.node().isDraining()
+                        + "\ndraining=" + node.isDraining()
                         + "\ndrills=true"
                         + site(replica)
                         + waitsFor(replica)
-                        + duplicates(replica.node())
+                        + duplicates(node)
                         + sharedArchive(replica)
                         + failure(replica));
             case TRANSFER -> transfer(replica, request.argument());
@@ -89,14 +89,13 @@ final class AdminRequests {
                         .thenApply(index -> "snapshotIndex=" + index);
             case REMOVE -> changeMembers(replica, request.argument(), true);
             case ADMIT -> changeMembers(replica, request.argument(), false);
-            case DRAIN -> replica.node().drain(true).thenApply(seen -> "draining=true");
-            case RESUME -> replica.node().drains().resume().thenApply(seen -> "draining=false");
+            case DRAIN -> node.drain(true).thenApply(seen -> "draining=true");
+            case RESUME -> node.drains().resume().thenApply(seen -> "draining=false");
             case DRILL ->
-                DrillRequests.done(replica.node().recorder().continuity(), replica.group(), request.argument())
+                DrillRequests.done(node.recorder().continuity(), replica.group(), request.argument())
                         .thenApply(AdminRequests::text);
             case SITE ->
-                SiteRequests.done(
-                                replica.group(), replica.site(), replica.node().siteStart(), request.argument())
+                SiteRequests.done(replica.group(), replica.site(), node.siteStart(), request.argument())
                         .thenApply(AdminRequests::text);
         };
     }
@@ -120,7 +119,7 @@ final class AdminRequests {
     private static CompletableFuture<String> changeMembers(Replica replica, String member, boolean remove) {
         CompletableFuture<GroupStatus> change;
         try {
-            change = replica.memberChanges().ask(NodeId.of(member), remove);
+            change = replica.calls().memberChanges().ask(NodeId.of(member), remove);
         } catch (IllegalArgumentException e) {
             change = CompletableFuture.failedFuture(e);
         }
@@ -137,7 +136,7 @@ final class AdminRequests {
     private static CompletableFuture<String> transfer(Replica replica, String target) {
         CompletableFuture<TransferResult> transfer;
         try {
-            transfer = replica.leadershipTransfers().ask(target.isEmpty() ? null : NodeId.of(target));
+            transfer = replica.calls().leadershipTransfers().ask(target.isEmpty() ? null : NodeId.of(target));
         } catch (IllegalArgumentException e) {
             transfer = CompletableFuture.failedFuture(e);
         }
@@ -188,11 +187,9 @@ final class AdminRequests {
     }
 
     /** Returns the other cluster that archives in the same place, if there is one. */
-    private static String sharedArchive(Replica replica) {
-        String shared = replica.node()
-                .archiveStatus(replica.group())
-                .map(ArchiveStatus::shared)
-                .orElse("");
+    private String sharedArchive(Replica replica) {
+        String shared =
+                node.archiveStatus(replica.group()).map(ArchiveStatus::shared).orElse("");
         return shared.isEmpty() ? "" : "\nsharedArchive=" + shared;
     }
 

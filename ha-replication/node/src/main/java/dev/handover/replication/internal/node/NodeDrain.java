@@ -170,7 +170,8 @@ public final class NodeDrain {
 
     private boolean ranksHigher(GroupId group, List<NodeId> others) {
         Replica replica = node.replica(group);
-        Map<NodeId, Integer> ranks = replica == null ? Map.of() : node.peers().ranks(replica);
+        Map<NodeId, Integer> ranks =
+                replica == null ? Map.of() : replica.ranks().known();
         int own = ranks.getOrDefault(node.self(), 0);
         return others.stream().anyMatch(other -> ranks.getOrDefault(other, 0) > own);
     }

@@ -58,6 +58,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -68,7 +69,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** What the groups of one node share: threads, transport and configuration store. Any thread. */
-public final class NodeRuntime implements SlownessMonitor.Host {
+public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
     /** Opens the log of a group. */
     @FunctionalInterface
     public interface LogStores {
@@ -152,7 +153,7 @@ public final class NodeRuntime implements SlownessMonitor.Host {
                 options,
                 events,
                 journals,
-                this::replica,
+                this::driver,
                 transport::execute,
                 this::lookAtSnapshots,
                 this::lookAtTransfers);
@@ -168,9 +169,28 @@ public final class NodeRuntime implements SlownessMonitor.Host {
         peers = new Peers(this);
     }
 
-    /** Returns the connections to the other site; null if there is none. */
-    @Nullable
-    SitePeers sitePeers() {
+    private @Nullable ReplicaDriver driver(GroupId group) {
+        Replica replica = replica(group);
+        return replica == null ? null : replica.driver();
+    }
+
+    @Override
+    public void storeRolledBack(GroupId group, boolean back) {
+        storeWatch.rolledBack(group, back);
+    }
+
+    @Override
+    public boolean transfersToPreferred() {
+        return peers.transfersToPreferred();
+    }
+
+    @Override
+    public SortedMap<NodeId, Integer> ranks(GroupId group, Set<NodeId> favoured, @Nullable NodeId leader) {
+        return peers.ranks(group, favoured, leader);
+    }
+
+    @Override
+    public @Nullable SitePeers sitePeers() {
         return sitePeers;
     }
 
@@ -181,7 +201,7 @@ public final class NodeRuntime implements SlownessMonitor.Host {
 
     private @Nullable CommittedPosition committed(GroupId group) {
         Replica replica = replica(group);
-        return replica == null ? null : replica.committed();
+        return replica == null ? null : replica.driver().committed();
     }
 
     /** For tests: replaces the system's clock. Call it before the start. */
@@ -262,7 +282,7 @@ public final class NodeRuntime implements SlownessMonitor.Host {
     private boolean lookAtTransfers() {
         boolean any = false;
         for (Replica replica : replicas()) {
-            any |= replica.snapshotTransfer().look();
+            any |= replica.snapshots().transfer().look();
         }
         return any;
     }
@@ -287,6 +307,7 @@ public final class NodeRuntime implements SlownessMonitor.Host {
         return transport;
     }
 
+    @Override
     public ConfigurationStore configurationStore() {
         return configurationStore;
     }
@@ -406,8 +427,8 @@ public final class NodeRuntime implements SlownessMonitor.Host {
         return peers.allowsAutomaticTransfers();
     }
 
-    /** Returns the planned transfers to preferred nodes. Belongs to the event loop. */
-    PreferredMoves preferredMoves() {
+    @Override
+    public PreferredMoves preferredMoves() {
         return preferredMoves;
     }
 
@@ -436,8 +457,8 @@ public final class NodeRuntime implements SlownessMonitor.Host {
         return storeWatch.trouble();
     }
 
-    /** Returns the maximal length of a payload in one message. */
-    int maxMessageBytes() {
+    @Override
+    public int maxMessageBytes() {
         return transport.maxFrameBytes() - FRAME_MARGIN;
     }
 
@@ -585,7 +606,7 @@ public final class NodeRuntime implements SlownessMonitor.Host {
             joined = replicas.values().toArray(new Replica[0]);
             if (archiver != null) {
                 archiver.add(new ArchivedReplica(
-                        replica, replica.forArchive(), replica::commitIndex, replica.board()::lastIndex));
+                        replica, replica.forArchive(), replica.board()::commitIndex, replica.board()::lastIndex));
             }
             ReplicaSite site = replica.site();
             replica.logWrites()
@@ -596,10 +617,10 @@ public final class NodeRuntime implements SlownessMonitor.Host {
             // under this id.
             announce();
             loop.run(() -> {
-                loop.add(replica);
+                loop.add(replica.driver());
                 recorder.connected(connected()); // the replica is notified of later connections
-                replica.start(peers.connected());
-                peers.tellRanks(replica);
+                replica.driver().start(peers.connected());
+                replica.ranks().tellRanks();
                 String refusedMeanwhile = idCheck.refusal();
                 if (refusedMeanwhile != null) {
                     replica.shutdown().nodeFailed(refusedMeanwhile);

@@ -143,8 +143,8 @@ public final class NodeShutdown {
         }
         CompletableFuture<Boolean> logClosed = new CompletableFuture<>();
         CompletableFuture<Boolean> applied = new CompletableFuture<>();
-        node.loop().run(() -> node.loop().remove(replica));
-        node.transferThread().run(replica.snapshotTransfer()::stop); // before the store is closed
+        node.loop().run(() -> node.loop().remove(replica.driver()));
+        node.transferThread().run(replica.snapshots().transfer()::stop); // before the store is closed
         node.disk().close(replica.logWrites(), true, () -> logClosed.complete(true));
         if (node.applier().isInSystemExit()) {
             applied.complete(true); // the applier waits for a shutdown hook that closes this node

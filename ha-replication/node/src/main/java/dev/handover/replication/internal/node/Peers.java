@@ -66,7 +66,7 @@ public final class Peers implements TransportListener {
         @Override
         public void run() {
             waitingBytes.addAndGet(-bytes);
-            replica.received(envelope);
+            replica.driver().received(envelope);
         }
     }
 
@@ -271,11 +271,10 @@ public final class Peers implements TransportListener {
         node.transport().connectTo(isolated ? Map.of() : all);
     }
 
-    /** R23: passes the known ranks of the nodes to the core. On the event loop. */
-    void tellRanks(Replica replica) {
+    /** Returns whether the leadership may be transferred to a preferred node now (R23). */
+    boolean transfersToPreferred() {
         boolean wanted = transfersAllowed && !transfersHeld;
-        boolean transfers = node.options().transferToPreferred() && (wanted || node.isDraining());
-        replica.step(new Event.Ranks(ranks(replica, replica.leads() ? node.self() : null), transfers));
+        return node.options().transferToPreferred() && (wanted || node.isDraining());
     }
 
     /** Returns false while a person has stopped automatic actions. */
@@ -299,34 +298,11 @@ public final class Peers implements TransportListener {
         }
     }
 
-    /** Returns the known ranks of the nodes as leaders of that group. */
-    public SortedMap<NodeId, Integer> ranks(Replica replica) {
-        return ranks(replica, replica.standing().leader());
-    }
-
-    /**
-     * Returns the ranks in that group.
-     *
-     * @param leader keeps its rank even if it is slow. Otherwise preferences and balancing would move its leadership,
-     *     without the limits of {@code SlowTransfers}
-     */
-    SortedMap<NodeId, Integer> ranks(Replica replica, @Nullable NodeId leader) {
+    /** Implements {@link ReplicaHost#ranks}. */
+    SortedMap<NodeId, Integer> ranks(GroupId group, Set<NodeId> favoured, @Nullable NodeId leader) {
         Set<NodeId> slow = node.slowness().slowNodes();
         return LeaderRanks.of(
-                remembered.values(),
-                replica.group(),
-                replica.favoured(),
-                member -> slow.contains(member) && !member.equals(leader));
-    }
-
-    /** Sets the nodes that should lead that group before all others. */
-    public void favour(Replica replica, Set<NodeId> nodes) {
-        replica.favour(nodes);
-        node.loop().run(() -> {
-            if (node.loop().replicas().contains(replica)) {
-                tellRanks(replica);
-            }
-        });
+                remembered.values(), group, favoured, member -> slow.contains(member) && !member.equals(leader));
     }
 
     @Override

@@ -13,17 +13,12 @@ import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.storage.SnapshotStore;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the archive access to a replica. Any thread except those of the node. */
 public final class ArchivedReplica implements ArchiveSource {
-    private static final long PATIENCE_SECONDS = 10;
 
     private final ReplicaContext replica;
     private final NewestEntries newest;
@@ -87,26 +82,6 @@ public final class ArchivedReplica implements ArchiveSource {
 
     @Override
     public List<LogEntry> read(long fromIndex, int maxBytes) throws IOException {
-        long toIndex = commitIndex();
-        CompletableFuture<List<LogEntry>> heldBack = new CompletableFuture<>();
-        replica.node().disk().readHeldBack(replica.logWrites(), fromIndex, toIndex, maxBytes, heldBack);
-        List<LogEntry> entries = answer(heldBack);
-        return entries.isEmpty() ? replica.store().readWritten(fromIndex, toIndex, maxBytes) : entries;
-    }
-
-    private List<LogEntry> answer(CompletableFuture<List<LogEntry>> future) throws IOException {
-        try {
-            return replica.environment().get(future, PATIENCE_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException e) {
-            throw new IOException(replica.label() + " the log cannot be read for the archive: " + e.getCause(), e);
-        } catch (TimeoutException e) {
-            throw new IOException(
-                    replica.label() + " the node has not read its log for the archive within " + PATIENCE_SECONDS
-                            + " s",
-                    e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException(replica.label() + " the archive was interrupted while it read the log", e);
-        }
+        return CommittedEntries.read(replica, fromIndex, commitIndex(), maxBytes);
     }
 }

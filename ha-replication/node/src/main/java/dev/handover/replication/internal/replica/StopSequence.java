@@ -3,8 +3,8 @@ package dev.handover.replication.internal.replica;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.calls.Admission;
 import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.internal.values.NodeOptions;
 import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.ReplicaProtocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,17 +17,6 @@ import org.slf4j.Logger;
  * part can begin earlier, while callers are still served. Belongs to the event loop.
  */
 public final class StopSequence {
-    /** The replica that stops. */
-    public interface Owner extends ReplicaContext {
-        boolean leads();
-
-        /** Returns whether the leadership is being transferred because of a stop, or may still have to be. */
-        boolean isHandingOver();
-
-        /** Returns the count of callers that wait for an answer on this node. */
-        Admission admission();
-    }
-
     private static final Logger LOG = Loggers.of(StopSequence.class);
 
     private enum Part {
@@ -48,16 +37,22 @@ public final class StopSequence {
         }
     }
 
-    private final Owner replica;
+    private final ReplicaContext replica;
+    private final ReplicaProtocol core;
+    /** Counts the callers that wait for an answer on this node. */
+    private final Admission admission;
+
     private final long patienceNanos;
     private final List<Waiter> waiters = new ArrayList<>();
     private boolean prepared;
     private Part part = Part.NOT_BEGUN;
     private long deadlineNanos;
 
-    public StopSequence(Owner replica, NodeOptions options) {
+    public StopSequence(ReplicaContext replica, ReplicaProtocol core, Admission admission) {
         this.replica = replica;
-        patienceNanos = options.drainTimeout().toNanos();
+        this.core = core;
+        this.admission = admission;
+        patienceNanos = replica.node().options().drainTimeout().toNanos();
     }
 
     /** Transfers the leadership from now on, even if this replica gets it again. Everything else continues. */
@@ -76,7 +71,7 @@ public final class StopSequence {
     void begin() {
         if (part == Part.NOT_BEGUN) {
             prepare();
-            if (replica.leads() && !replica.isHandingOver()) {
+            if (core.role().leads() && !core.isHandingOver()) {
                 LOG.info("{} stops without a hand-over: nobody else is there to lead", replica.label());
             }
             enter(Part.HAND_OVER);
@@ -99,7 +94,7 @@ public final class StopSequence {
         if (!prepared || part == Part.LEAVE) {
             return;
         }
-        boolean handingOver = replica.isHandingOver();
+        boolean handingOver = core.isHandingOver();
         if (!waiters.isEmpty()) {
             tellWaiters(handingOver);
         }
@@ -107,8 +102,7 @@ public final class StopSequence {
             enter(Part.ANSWERS);
         }
         // If a proposal that was stored late gives the leadership back meanwhile, it is transferred again.
-        if (part == Part.ANSWERS
-                && (isOver() || !handingOver && replica.admission().count() == 0)) {
+        if (part == Part.ANSWERS && (isOver() || !handingOver && admission.count() == 0)) {
             enter(Part.LEAVE);
             replica.step(new Event.Stop());
         }

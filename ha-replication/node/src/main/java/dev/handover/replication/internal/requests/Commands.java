@@ -37,10 +37,7 @@ public final class Commands {
      * The replica whose callers submit the commands. Used on the event loop, except for the methods of {@link
      * CallerSession.Owner}.
      */
-    public interface Owner extends ReplicaContext, CallerSession.Owner {
-        @Override
-        String label();
-
+    public interface Owner extends CallerSession.Owner {
         Completions completions();
 
         /** Returns why this leader accepts no commands, if its disk is nearly full; empty otherwise. */
@@ -60,7 +57,8 @@ public final class Commands {
     /** Upper bound of the bytes that a forwarded command takes besides its payload. */
     private static final int PROPOSAL_OVERHEAD = 64;
 
-    private final Owner replica;
+    private final ReplicaContext replica;
+    private final Owner owner;
     private final NodeOptions options;
     /** Sessions that have something to send, each once. */
     private List<CallerSession> ready = new ArrayList<>();
@@ -88,11 +86,12 @@ public final class Commands {
     /** Set after a refusal: nothing is sent before the next tick. */
     private boolean waiting;
 
-    Commands(Owner replica, NodeOptions options) {
+    Commands(ReplicaContext replica, Owner owner, NodeOptions options) {
         this.replica = replica;
+        this.owner = owner;
         this.options = options;
         maxForwardBytes = Math.min(MAX_FORWARD_BYTES, options.protocol().maxAppendBytes());
-        own = new CallerSession(replica, false, null, this::ready);
+        own = new CallerSession(owner, false, null, this::ready);
         openPayload = Sessions.openPayload(options.sessionTimeout().toMillis());
         // Clocks of nodes may run at different speeds, and the log's clock follows its leaders'. Half of the time is
         // left for that.
@@ -110,12 +109,12 @@ public final class Commands {
 
     /** Creates a session for one caller on this node. Any thread. */
     public CallerSession newSession() {
-        return new CallerSession(replica, true, null, this::ready);
+        return new CallerSession(owner, true, null, this::ready);
     }
 
     /** Creates a session for {@link ReplicatedLog#onEventLoop}. Any thread. */
     public CallerSession newSession(EventLoopPort port) {
-        return new CallerSession(replica, false, port, this::ready);
+        return new CallerSession(owner, false, port, this::ready);
     }
 
     /** Accepts a caller's command. */
@@ -423,14 +422,14 @@ public final class Commands {
                     HandoverException failure = OversizedReply.is(reply)
                             ? OversizedReply.exception(replica.label(), reply)
                             : MarkedAnswer.rejection(reply.result());
-                    replica.completions()
+                    owner.completions()
                             .end(submission, failure == null ? MarkedAnswer.answer(reply.result()) : null, failure);
                 }
             }
             case SESSION_EXPIRED -> expired(submission);
             case OVERLOADED -> refused(submission, Rejection.OVERLOADED);
             case TOO_FEW_IN_SYNC -> {
-                HandoverException elsewhere = replica.siteRefusal(reply);
+                HandoverException elsewhere = owner.siteRefusal(reply);
                 Rejection reason = Rejection.TOO_FEW_IN_SYNC;
                 refused(submission, reason, () -> elsewhere != null ? elsewhere : exceptionFor(reason));
             }
@@ -527,7 +526,7 @@ public final class Commands {
 
     private void fail(Submission submission, HandoverException reason) {
         resolve(submission);
-        replica.completions().end(submission, null, reason);
+        owner.completions().end(submission, null, reason);
     }
 
     /** Returns whether no command is in progress or waits to be sent. */
@@ -546,7 +545,7 @@ public final class Commands {
 
     /** Fails the commands that no leader has received, if the other site leads. The others may still be answered. */
     public void refuseUnsent() {
-        HandoverException elsewhere = firstDue == null ? null : replica.siteRefusal();
+        HandoverException elsewhere = firstDue == null ? null : owner.siteRefusal();
         for (Submission s = firstDue; elsewhere != null && s != null; ) {
             Submission next = s.nextDue;
             if (s.copies == 0) {
@@ -572,11 +571,11 @@ public final class Commands {
     }
 
     private HandoverException exceptionFor(Rejection reason) {
-        HandoverException elsewhere = replica.siteRefusal();
+        HandoverException elsewhere = owner.siteRefusal();
         if (elsewhere != null) {
             return elsewhere;
         }
-        String noRoom = reason == Rejection.OVERLOADED ? replica.lacksRoom() : "";
+        String noRoom = reason == Rejection.OVERLOADED ? owner.lacksRoom() : "";
         if (!noRoom.isEmpty()) {
             return new OverloadedException(
                     replica.label() + " the disk is nearly full; the command was not applied: " + noRoom);

@@ -3,10 +3,12 @@ package dev.handover.replication.internal.requests;
 import dev.handover.HandoverException;
 import dev.handover.NodeId;
 import dev.handover.archive.NewestEntries;
+import dev.handover.replication.internal.calls.Completions;
 import dev.handover.replication.internal.calls.Origin;
 import dev.handover.replication.internal.calls.OutboxAcknowledgement;
 import dev.handover.replication.internal.calls.PayloadHolds;
 import dev.handover.replication.internal.calls.Submission;
+import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.state.AnswerComparison;
 import dev.handover.replication.internal.state.GroupApplier;
 import dev.handover.replication.internal.values.NodeOptions;
@@ -25,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 public final class Requests {
-    private final Commands.Owner replica;
+    private final ReplicaContext replica;
+    private final Completions completions;
     private final GroupApplier applied;
     private final NewestEntries forArchive;
     private final Commands commands;
@@ -39,14 +42,15 @@ public final class Requests {
     private boolean ended;
     private volatile long droppedLease;
 
-    public Requests(Commands.Owner replica, GroupApplier applied, NewestEntries forArchive) {
+    public Requests(ReplicaContext replica, Commands.Owner owner, GroupApplier applied, NewestEntries forArchive) {
         this.replica = replica;
+        completions = owner.completions();
         this.applied = applied;
         this.forArchive = forArchive;
         NodeOptions options = replica.node().options();
-        commands = new Commands(replica, options);
+        commands = new Commands(replica, owner, options);
         pendingAnswers = new PendingAnswers(replica, commands::lostHere);
-        reads = new Reads(replica, options, replica.completions(), () -> droppedLease);
+        reads = new Reads(replica, options, completions, () -> droppedLease);
     }
 
     public Commands commands() {
@@ -61,7 +65,7 @@ public final class Requests {
     public void arrived(Submission submission) {
         HandoverException reason = replica.endReason();
         if (reason != null) {
-            replica.completions().end(submission, null, reason);
+            completions.end(submission, null, reason);
         } else {
             commands.arrived(submission);
         }

@@ -8,6 +8,7 @@ import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.replication.SiteStatus;
 import dev.handover.replication.SiteStatus.State;
+import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.history.LeftLogs;
 import dev.handover.replication.internal.history.SitePeers;
 import dev.handover.replication.internal.history.SiteStart;
@@ -45,7 +46,8 @@ public final class ReplicaSite implements SitePeers.End {
     /** Commands of another node of this site that wait for the end of a switch. Their senders bound their number. */
     private record Held(NodeId from, Message.Forward forward) {}
 
-    private final ReplicaSiteHost.Owner replica;
+    private final ReplicaContext replica;
+    private final ReplicaSiteHost.Owner owner;
     private final ReplicaProtocol core;
     private final SitePeers peers;
     private final ReplicaSiteHost host;
@@ -59,19 +61,26 @@ public final class ReplicaSite implements SitePeers.End {
 
     /** Creates the link, which gets the group's messages from now on. */
     public static ReplicaSite of(
-            ReplicaSiteHost.Owner replica,
+            ReplicaContext replica,
+            ReplicaSiteHost.Owner owner,
             ReplicaProtocol core,
             SitePeers peers,
             ConfigurationStore store,
             int maxMessageBytes) {
-        ReplicaSite site =
-                new ReplicaSite(replica, core, peers, new ReplicaSiteHost(replica, peers, store, maxMessageBytes));
+        ReplicaSite site = new ReplicaSite(
+                replica, owner, core, peers, new ReplicaSiteHost(replica, owner, peers, store, maxMessageBytes));
         peers.add(replica.group(), site);
         return site;
     }
 
-    private ReplicaSite(ReplicaSiteHost.Owner replica, ReplicaProtocol core, SitePeers peers, ReplicaSiteHost host) {
+    private ReplicaSite(
+            ReplicaContext replica,
+            ReplicaSiteHost.Owner owner,
+            ReplicaProtocol core,
+            SitePeers peers,
+            ReplicaSiteHost host) {
         this.replica = replica;
+        this.owner = owner;
         lookedNanos = replica.environment().nanoTime() - LOOK_NANOS;
         this.core = core;
         this.peers = peers;
@@ -111,7 +120,7 @@ public final class ReplicaSite implements SitePeers.End {
             held = new ArrayList<>();
             waiting.stream()
                     .filter(each -> passes(each.from, each.forward))
-                    .forEach(each -> replica.release(each.from, each.forward));
+                    .forEach(each -> owner.release(each.from, each.forward));
         }
     }
 

@@ -35,7 +35,7 @@ import org.slf4j.Logger;
 /** Gives the link to the other site access to its replica and node. On the event loop, except where noted. */
 public final class ReplicaSiteHost implements SiteHost {
     /** The replica of the link. */
-    public interface Owner extends ReplicaContext {
+    public interface Owner {
         /** Handles a message as if the replica {@code other-site} had sent it. */
         void fromOtherSite(Message message);
 
@@ -53,7 +53,8 @@ public final class ReplicaSiteHost implements SiteHost {
 
     private static final Logger LOG = Loggers.of(ReplicaSiteHost.class);
 
-    private final Owner replica;
+    private final ReplicaContext replica;
+    private final Owner owner;
     private final SitePeers peers;
     private final ConfigurationStore store;
     /** Used on the thread of {@code SitePeers.reader}. */
@@ -62,8 +63,10 @@ public final class ReplicaSiteHost implements SiteHost {
     private final Map<NodeId, AnswerSize> sizes = new HashMap<>();
     private volatile List<String> skipped = List.of();
 
-    ReplicaSiteHost(Owner replica, SitePeers peers, ConfigurationStore store, int maxMessageBytes) {
+    ReplicaSiteHost(
+            ReplicaContext replica, Owner owner, SitePeers peers, ConfigurationStore store, int maxMessageBytes) {
         this.replica = replica;
+        this.owner = owner;
         this.peers = peers;
         this.store = store;
         excerpts = new Excerpts(new OwnFiles(), Math.min(AnswerSize.MOST_BYTES, maxMessageBytes / 2));
@@ -77,7 +80,7 @@ public final class ReplicaSiteHost implements SiteHost {
 
         @Override
         public List<LogEntry> read(long fromIndex, int maxBytes) throws IOException {
-            return replica.readCommitted(fromIndex, maxBytes);
+            return owner.readCommitted(fromIndex, maxBytes);
         }
 
         @Override
@@ -130,7 +133,7 @@ public final class ReplicaSiteHost implements SiteHost {
 
     @Override
     public void install(Message message) {
-        replica.fromOtherSite(message);
+        owner.fromOtherSite(message);
     }
 
     @Override
@@ -161,7 +164,7 @@ public final class ReplicaSiteHost implements SiteHost {
 
     @Override
     public long appliedIndex() {
-        return replica.appliedIndex();
+        return owner.appliedIndex();
     }
 
     @Override
@@ -221,7 +224,7 @@ public final class ReplicaSiteHost implements SiteHost {
 
     @Override
     public CompletableFuture<?> confirm() {
-        return onLoop(replica::confirm);
+        return onLoop(owner::confirm);
     }
 
     @Override

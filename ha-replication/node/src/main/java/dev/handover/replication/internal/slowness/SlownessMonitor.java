@@ -50,6 +50,11 @@ public final class SlownessMonitor implements NodeLoop.Observer {
         boolean allowsAutomaticTransfers();
     }
 
+    /** A member of the event loop that has a {@link Group}. */
+    public interface Watched {
+        Group watched();
+    }
+
     /** A replica on that node. */
     public interface Group {
         GroupId group();
@@ -238,8 +243,8 @@ public final class SlownessMonitor implements NodeLoop.Observer {
     private List<Group> groups() {
         List<Group> groups = new ArrayList<>();
         for (NodeLoop.Member member : node.loop().replicas()) {
-            if (member instanceof Group group) {
-                groups.add(group);
+            if (member instanceof Watched watched) {
+                groups.add(watched.watched());
             }
         }
         return groups;

@@ -13,6 +13,7 @@ import dev.handover.replication.internal.calls.MarkedAnswer;
 import dev.handover.replication.internal.calls.Origin;
 import dev.handover.replication.internal.calls.Submission;
 import dev.handover.replication.internal.context.ReadRequest;
+import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.outbox.OutboxState;
 import dev.handover.replication.internal.values.Copies;
 import dev.handover.replication.protocol.LogEntry;
@@ -108,7 +109,8 @@ public final class GroupApplier {
     private static final byte[] NOTHING = {};
     private static final long NONE = Long.MAX_VALUE;
 
-    private final Owner replica;
+    private final ReplicaContext replica;
+    private final Owner owner;
     private final StateMachine stateMachine;
     private final SnapshotTaker snapshots;
     private final SnapshotRestorer restoring;
@@ -141,13 +143,14 @@ public final class GroupApplier {
 
     private volatile long appliedIndex;
 
-    public GroupApplier(Owner replica, StateMachine stateMachine) {
+    public GroupApplier(ReplicaContext replica, Owner owner, StateMachine stateMachine) {
         this.replica = replica;
+        this.owner = owner;
         this.stateMachine = stateMachine;
         outbox = new GroupOutbox(replica.label(), stateMachine, replica.node()::wallClockMillis);
         snapshots = new SnapshotTaker(replica, stateMachine, this);
         restoring = new SnapshotRestorer(replica, stateMachine, outbox);
-        localReads = new LocalReads(replica, this);
+        localReads = new LocalReads(replica, owner, this);
         comparison = new AnswerComparison(replica, stateMachine, this::hasFailed);
         release = stateMachine.implementationVersion();
     }
@@ -207,7 +210,7 @@ public final class GroupApplier {
                     recovered.lastIndex());
         }
         if (!failed) {
-            replica.applied(appliedIndex, 0, new Answers(List.of(), List.of()));
+            owner.applied(appliedIndex, 0, new Answers(List.of(), List.of()));
         }
     }
 
@@ -224,7 +227,7 @@ public final class GroupApplier {
                 },
                 installed);
         if (!failed) {
-            replica.applied(installed.index(), 0, new Answers(List.of(), List.of()));
+            owner.applied(installed.index(), 0, new Answers(List.of(), List.of()));
             answerReads();
         }
     }
@@ -238,7 +241,7 @@ public final class GroupApplier {
             restore.run();
         } catch (Throwable e) {
             failed = true;
-            replica.applicationFailed(
+            owner.applicationFailed(
                     "the state cannot be restored from the snapshot at index " + at.index() + ": " + e
                             + ". If the state machine is at fault, such as a new release that cannot read what the old one wrote,"
                             + " correct it and restart the process. If the snapshot is damaged: "
@@ -270,7 +273,7 @@ public final class GroupApplier {
                 checkSkipped();
             } catch (IllegalStateException e) {
                 failed = true;
-                replica.applicationFailed(String.valueOf(e.getMessage()), e);
+                owner.applicationFailed(String.valueOf(e.getMessage()), e);
             }
         });
     }
@@ -377,7 +380,7 @@ public final class GroupApplier {
         long bytes = 0;
         for (int i = 0; i < entries.size(); i++) {
             LogEntry entry = entries.get(i);
-            replica.appliesNow(entry.index());
+            owner.appliesNow(entry.index());
             byte @Nullable [] result;
             try {
                 result = take(entry);
@@ -425,7 +428,7 @@ public final class GroupApplier {
     private void failOn(LogEntry entry, Throwable e) {
         failed = true;
         failedOn = new SnapshotPosition(entry.index(), entry.epoch(), entry.timestamp());
-        replica.applicationFailed(
+        owner.applicationFailed(
                 "the state machine threw " + e + " on the entry at index " + entry.index() + " of epoch "
                         + entry.epoch() + ". This replica's state is no longer known to be that of the others;"
                         + " correct the state machine and restart the process: the log is applied again, from the "
@@ -443,7 +446,7 @@ public final class GroupApplier {
     private void failWithoutStateMachine(NodeId sender, LogEntry entry) {
         failed = true;
         String reason = NoStateMachine.cannotAnswer(replica.group(), sender, entry.index());
-        replica.applicationFailed(reason, new IllegalStateException(reason));
+        owner.applicationFailed(reason, new IllegalStateException(reason));
     }
 
     /** Adds the answer for a caller on this node. */
@@ -494,11 +497,11 @@ public final class GroupApplier {
     private void give(Answers answers, List<byte[]> results, long bytes, boolean isWhole) {
         boolean notifyFirst = !answers.others.isEmpty();
         if (isWhole && notifyFirst) {
-            replica.applied(appliedIndex, bytes, answers);
+            owner.applied(appliedIndex, bytes, answers);
         }
         replica.node().applier().give(answers.given, results, appliedIndex);
         if (isWhole && !notifyFirst) {
-            replica.applied(appliedIndex, bytes, answers);
+            owner.applied(appliedIndex, bytes, answers);
         }
     }
 
@@ -611,7 +614,7 @@ public final class GroupApplier {
             }
         } catch (Throwable e) {
             failed = true;
-            replica.applicationFailed(
+            owner.applicationFailed(
                     "StateMachine." + (leads ? "onLeader" : "onFollower") + "(" + epoch + ") threw " + e
                             + " after index " + appliedIndex + ". Correct the state machine and restart the process",
                     e);
@@ -623,7 +626,7 @@ public final class GroupApplier {
      */
     private void defect(Throwable e) {
         failed = true;
-        replica.applicationFailed(
+        owner.applicationFailed(
                 "applying failed after index " + appliedIndex + " with " + e
                         + ". This replica's state is no longer known to be that of the others; restart the process",
                 e);

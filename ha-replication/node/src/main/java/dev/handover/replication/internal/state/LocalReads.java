@@ -22,7 +22,7 @@ import java.util.List;
  */
 public final class LocalReads {
     /** The replica whose state is read. */
-    interface Owner extends ReplicaContext {
+    interface Owner {
         /**
          * Has the leader confirm a read index, as a proof of the state's age. The task runs on the applier thread
          * afterwards, whether this succeeded or failed.
@@ -39,7 +39,8 @@ public final class LocalReads {
 
     private record Bounded(ReadRequest<?> read, long maxAgeNanos, long untilNanos) {}
 
-    private final Owner replica;
+    private final ReplicaContext replica;
+    private final Owner owner;
     private final GroupApplier state;
     /** Proofs whose index is not applied yet, in ascending order. */
     private final Deque<Proof> ahead = new ArrayDeque<>();
@@ -51,8 +52,9 @@ public final class LocalReads {
     private final Deque<ReadRequest<?>> afterIndex = new ArrayDeque<>();
     private volatile boolean anybodyWaits;
 
-    LocalReads(Owner replica, GroupApplier state) {
+    LocalReads(ReplicaContext replica, Owner owner, GroupApplier state) {
         this.replica = replica;
+        this.owner = owner;
         this.state = state;
     }
 
@@ -139,7 +141,7 @@ public final class LocalReads {
     private void ask() {
         if (!asking) {
             asking = true;
-            replica.prove(() -> {
+            owner.prove(() -> {
                 asking = false;
                 look();
             });
@@ -155,7 +157,7 @@ public final class LocalReads {
             replica.node().applier().keepWaiting(read);
             // The leader's request to its followers includes the commit index, and arrives before the next heartbeat.
             ask();
-            replica.watchTime();
+            owner.watchTime();
         }
     }
 

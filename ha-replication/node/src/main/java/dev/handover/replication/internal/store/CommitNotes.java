@@ -22,7 +22,7 @@ import org.slf4j.Logger;
  */
 public final class CommitNotes {
     /** The replica whose commits are recorded while it leads. */
-    interface Owner extends ReplicaContext {
+    interface Owner {
         long commitIndex();
 
         /** Returns the last entry that this leader has committed; null if it does not lead. On the event loop. */
@@ -33,7 +33,8 @@ public final class CommitNotes {
     private static final Logger LOG = Loggers.of("dev.handover.replication");
     private static final int UNKNOWN = -2;
 
-    private final Owner replica;
+    private final ReplicaContext replica;
+    private final Owner owner;
     private final ConfigurationStore store;
     private final AtomicBoolean underWay = new AtomicBoolean();
     private volatile long noted;
@@ -42,16 +43,15 @@ public final class CommitNotes {
     private volatile long lastNanos;
     private volatile boolean any;
 
-    CommitNotes(Owner replica, ConfigurationStore store) {
+    CommitNotes(ReplicaContext replica, Owner owner, ConfigurationStore store) {
         this.replica = replica;
+        this.owner = owner;
         this.store = store;
     }
 
     /** Returns whether this replica leads and has committed more than the store has recorded. */
     public boolean hasMore() {
-        return !unsupported
-                && replica.commitIndex() > noted
-                && replica.standing().role() == Role.LEADER;
+        return !unsupported && owner.commitIndex() > noted && replica.standing().role() == Role.LEADER;
     }
 
     /** Writes a note, unless the last one is more recent than this time or still in progress. */
@@ -59,7 +59,7 @@ public final class CommitNotes {
         if ((!any || nowNanos - lastNanos >= everyNanos) && !underWay.get()) {
             any = true;
             lastNanos = nowNanos;
-            replica.node().loop().run(() -> note(replica.committed()));
+            replica.node().loop().run(() -> note(owner.committed()));
         }
     }
 

@@ -10,6 +10,7 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.StoreRefusedException;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.event.HaEvent;
+import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.history.SiteStart;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.FeatureLevels;
@@ -49,7 +50,8 @@ public final class ConfigurationStoreClient {
 
     private static final long ROLLED_BACK_PAUSE_MILLIS = 1000;
 
-    private final Owner replica;
+    private final ReplicaContext replica;
+    private final Owner owner;
     private final ConfigurationStore store;
     private final AtomicBoolean rolledBack = new AtomicBoolean();
     /** The newest configuration in the store when it was found to be rolled back. */
@@ -66,11 +68,12 @@ public final class ConfigurationStoreClient {
     /** Why the store has refused the last read of {@link #look}; empty if it has not. */
     private volatile String refusalOfLook = "";
 
-    public ConfigurationStoreClient(Owner replica, ConfigurationStore store) {
+    public ConfigurationStoreClient(ReplicaContext replica, Owner owner, ConfigurationStore store) {
         this.replica = replica;
+        this.owner = owner;
         this.store = store;
         startCheck = new StartCheck(replica, store);
-        commitNotes = new CommitNotes(replica, store);
+        commitNotes = new CommitNotes(replica, owner, store);
     }
 
     public CommitNotes commitNotes() {
@@ -152,7 +155,7 @@ public final class ConfigurationStoreClient {
         Configuration stored = found == null ? null : found.configuration();
         boolean back = stored == null || stored.epoch() < known.epoch() || isForked(known, stored);
         if (rolledBack.getAndSet(back) != back) {
-            replica.storeRolledBack(back);
+            owner.storeRolledBack(back);
             replica.publish(new HaEvent.StoreRolledBack(
                     replica.environment().now(),
                     replica.self().node(),
@@ -206,7 +209,7 @@ public final class ConfigurationStoreClient {
     private void readSkippedEntries(Configuration configuration) {
         SkippedEntries.read(store, replica.group(), configuration).whenComplete((skipped, failure) -> {
             if (failure == null) {
-                replica.skip(skipped);
+                owner.skip(skipped);
             } else if (!closed) {
                 replica.environment().timers().after(1, TimeUnit.SECONDS, () -> readSkippedEntries(configuration));
             }
@@ -240,7 +243,7 @@ public final class ConfigurationStoreClient {
         }
         return SkippedEntries.read(store, replica.group(), found.get().configuration())
                 .thenApply(skipped -> {
-                    replica.skip(skipped);
+                    owner.skip(skipped);
                     skippedKnown = true;
                     return found;
                 });
@@ -286,7 +289,7 @@ public final class ConfigurationStoreClient {
         }
         return started.handle((nodes, failure) -> {
             if (failure == null && Set.of(self.node()).containsAll(nodes)) {
-                replica.isOnlyNode();
+                owner.isOnlyNode();
             }
             return null;
         });
@@ -376,7 +379,7 @@ public final class ConfigurationStoreClient {
 
     public void close() {
         closed = true;
-        replica.storeRolledBack(false);
+        owner.storeRolledBack(false);
         Registration registration = watch.getAndSet(null);
         if (registration != null) {
             registration.close();

@@ -1,0 +1,59 @@
+package dev.handover.replication.internal.node;
+
+import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.requests.CoreSteps;
+import dev.handover.replication.internal.state.GroupApplier;
+import dev.handover.replication.internal.threads.NodeLoop;
+import dev.handover.replication.internal.threads.Worker;
+import dev.handover.replication.protocol.Event;
+import org.slf4j.Logger;
+
+/** Passes what the applier has done for one group, and what it needs, to the event loop. On the applier thread. */
+final class ApplierFeedback implements GroupApplier.Owner {
+    private static final Logger LOG = Loggers.of(Replica.class);
+
+    private final Replica replica;
+    private final NodeLoop loop;
+    private final CoreSteps steps;
+
+    ApplierFeedback(Replica replica, CoreSteps steps) {
+        this.replica = replica;
+        this.steps = steps;
+        loop = replica.node().loop();
+    }
+
+    /**
+     * Notes that the applier has applied everything up to the index, with this many bytes since the last call, and has
+     * answered these callers on the node where their command was applied. If no caller waits for it, the core is
+     * notified with the next event, which may be a tick.
+     */
+    @Override
+    public void applied(long index, long bytes, GroupApplier.Answers answers) {
+        if (steps.applied(index, bytes, !answers.isEmpty())) {
+            // The applier helps the event loop when it has nothing more to apply.
+            loop.postQuietly(new Worker.RunnableTask(() -> replica.driver().applied(answers)));
+        }
+    }
+
+    /** Notes that the applier begins with this entry. */
+    @Override
+    public void appliesNow(long index) {
+        steps.appliesNow(index);
+    }
+
+    @Override
+    public void applicationFailed(String reason, Throwable cause) {
+        LOG.warn("{} {}", replica.label(), reason, cause);
+        replica.post(new Event.ApplicationFailed(reason));
+    }
+
+    @Override
+    public void prove(Runnable ended) {
+        replica.calls().reads().prove(ended);
+    }
+
+    @Override
+    public void watchTime() {
+        loop.run(replica::touch);
+    }
+}

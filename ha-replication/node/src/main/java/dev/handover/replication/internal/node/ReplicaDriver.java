@@ -1,0 +1,346 @@
+package dev.handover.replication.internal.node;
+
+import dev.handover.NodeId;
+import dev.handover.Role;
+import dev.handover.event.HaEvent;
+import dev.handover.replication.internal.replica.EffectExecutor;
+import dev.handover.replication.internal.replica.ReplicaShutdown;
+import dev.handover.replication.internal.replica.StopSequence;
+import dev.handover.replication.internal.requests.CoreSteps;
+import dev.handover.replication.internal.requests.DiskRoom;
+import dev.handover.replication.internal.requests.ReplySender;
+import dev.handover.replication.internal.requests.Requests;
+import dev.handover.replication.internal.site.ReplicaSite;
+import dev.handover.replication.internal.slowness.SlownessMonitor;
+import dev.handover.replication.internal.state.GroupApplier;
+import dev.handover.replication.internal.status.StatusBoard;
+import dev.handover.replication.internal.threads.NodeLoop;
+import dev.handover.replication.internal.transfer.SnapshotExchange;
+import dev.handover.replication.internal.values.SpareSupport;
+import dev.handover.replication.protocol.Beats;
+import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.ReplicaProtocol;
+import dev.handover.replication.recovery.CommittedPosition;
+import dev.handover.replication.site.SiteLink;
+import dev.handover.replication.transport.Envelope;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the events of one group to its protocol core, and has the core's effects executed. On the event loop, except
+ * where noted.
+ *
+ * <p>The event loop takes all waiting tasks from its mailbox at once. Their events are passed to the core one by one,
+ * but all commands as one {@link Event.Propose} and all reads as one {@link Event.Read}. Then the effects are executed.
+ */
+public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Watched {
+    private final ReplicaHost node;
+    private final Replica replica;
+    private final ReplicaProtocol core;
+    private final CoreSteps steps;
+    private final EffectExecutor effects;
+    private final StopSequence stopping;
+    private final ReplicaShutdown shutdown;
+    // Parts of the replica that most events need.
+    private final ReplicaCalls calls;
+    private final Requests requests;
+    private final ReplySender replies;
+    private final DiskRoom room;
+    private final GroupApplier applied;
+    private final SnapshotExchange snapshots;
+    private final StatusBoard board;
+
+    private boolean touched;
+    private boolean ticked;
+    private boolean toldOfRest;
+
+    /** Creates the driver, after the other parts of the replica. */
+    ReplicaDriver(ReplicaHost node, Replica replica, ReplicaProtocol core, CoreSteps steps, StopSequence stopping) {
+        this.node = node;
+        this.replica = replica;
+        this.core = core;
+        this.steps = steps;
+        this.stopping = stopping;
+        shutdown = replica.shutdown();
+        calls = replica.calls();
+        requests = calls.requests();
+        replies = calls.replies();
+        room = calls.room();
+        applied = replica.appliedState();
+        snapshots = replica.snapshots();
+        board = replica.board();
+        effects = new EffectExecutor(
+                replica,
+                core,
+                requests,
+                applied,
+                snapshots,
+                replica.storeClient(),
+                board,
+                replica.news(),
+                calls.leadershipTransfers(),
+                calls.memberChanges(),
+                shutdown);
+    }
+
+    /** Returns the history to which the log belongs; null while it is unknown. Any thread. */
+    @Nullable
+    UUID lineage() {
+        return effects.lineage();
+    }
+
+    /** Returns the last entry that this leader has committed; null if it does not serve. */
+    public @Nullable CommittedPosition committed() {
+        return effects.committed();
+    }
+
+    /** Returns the index up to which entries are no longer used, see {@link ReplicaProtocol#settledIndex()}. */
+    public long settledIndex() {
+        return core.settledIndex();
+    }
+
+    @Override
+    public SlownessMonitor.Group watched() {
+        return replica.ranks();
+    }
+
+    private long nowNanos() {
+        return node.loop().nowNanos();
+    }
+
+    public void start(List<NodeId> connected) {
+        node.applier().run(() -> applied.start(replica.store().recovered()));
+        node.loop().readClock();
+        steps.step(new Event.Tick(nowNanos(), steps.timeMillis()));
+        for (NodeId peer : connected) {
+            step(new Event.PeerConnected(peer));
+        }
+        step(new Event.Start());
+        replica.storeClient().watch();
+    }
+
+    public void received(Envelope envelope) {
+        Message message = envelope.message();
+        NodeId from = envelope.from().node();
+        ReplicaSite site = replica.site();
+        if (site != null && !site.passes(from, message)) {
+            return;
+        }
+        if (message instanceof Message.OfCore forCore) {
+            step(new Event.Received(envelope.from(), forCore));
+        } else if (message instanceof Message.SnapshotChunk chunk) {
+            snapshots.received(envelope.from(), chunk);
+        } else if (message instanceof Message.SnapshotAck ack) {
+            snapshots.answered(envelope.from(), ack);
+        } else if (message instanceof Message.SnapshotOffer offer) {
+            if (!shutdown.ended) {
+                snapshots.offered(envelope.from(), offer);
+            }
+        } else {
+            try { // no lambda, because a new leader runs this for the first time
+                requests.received(from, message, core.role().leads());
+            } catch (RuntimeException | Error e) {
+                shutdown.defect(e);
+            }
+            touch();
+        }
+    }
+
+    @Override
+    public void nodesChanged() {
+        replica.ranks().tellRanks();
+        core.spare().hold(SpareSupport.anyOlder(node.members()));
+        board.lookForLostCopies();
+    }
+
+    @Override
+    public void connected(NodeId peer) {
+        step(new Event.PeerConnected(peer));
+        requests.situationChanged();
+        replica.publish(new HaEvent.PeerConnection(node.environment().now(), node.self(), replica.group(), peer, null));
+    }
+
+    @Override
+    public void disconnected(NodeId peer, String reason) {
+        step(new Event.PeerDisconnected(peer));
+        try {
+            requests.commands().disconnected(peer);
+        } catch (RuntimeException | Error e) {
+            shutdown.defect(e);
+        }
+        replies.disconnected(peer);
+        snapshots.disconnected(peer);
+        replica.publish(
+                new HaEvent.PeerConnection(node.environment().now(), node.self(), replica.group(), peer, reason));
+    }
+
+    /** Passes the applied index to the core, and then the event. */
+    @Override
+    public void step(Event event) {
+        if (!shutdown.ended) {
+            take(event);
+            touch();
+        }
+    }
+
+    /** Notes that the applier has answered these callers, and passes the applied index to the core. */
+    void applied(GroupApplier.Answers answers) {
+        try {
+            requests.answered(answers);
+        } catch (RuntimeException | Error e) {
+            shutdown.defect(e);
+        }
+        if (!shutdown.ended) {
+            try {
+                steps.takeApplied(!touched);
+            } catch (RuntimeException | Error e) {
+                shutdown.defect(e);
+            }
+            touch();
+        }
+    }
+
+    private void take(Event event) {
+        try {
+            steps.take(event, !touched);
+        } catch (RuntimeException | Error e) {
+            shutdown.defect(e);
+        }
+    }
+
+    private void guarded(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error e) {
+            shutdown.defect(e);
+        }
+    }
+
+    @Override
+    public void touch() {
+        if (!touched) {
+            touched = true;
+            node.loop().touched(this);
+        }
+    }
+
+    @Override
+    public void keepInMemory(long bytes) {
+        guarded(() -> core.keepInMemory(bytes));
+    }
+
+    @Override
+    public void tick() {
+        boolean busy = core.role().leads() || !isQuiet();
+        if (!shutdown.ended) {
+            room.look(core.role().leads());
+            take(steps.tickNow());
+        }
+        if (busy || steps.hasEffects()) {
+            touch();
+        }
+        guarded(() -> {
+            ReplicaSite site = replica.site();
+            if (site != null && !shutdown.ended) {
+                site.tick();
+                requests.commands().refuseUnsent();
+                touch();
+            }
+            calls.tick(nowNanos());
+            if (board.followers(core, nowNanos(), node.options().protocol().heartbeatNanos())) {
+                replica.news().tellListeners();
+            }
+            applied.localReads().tick();
+            applied.comparison()
+                    .tick(nowNanos(), steps.appliedIndex(), core.role().leads());
+        });
+        replies.tick();
+    }
+
+    @Override
+    public boolean isTicked() {
+        return ticked;
+    }
+
+    @Override
+    public void ticked(boolean value) {
+        ticked = value;
+    }
+
+    @Override
+    public boolean rests() {
+        return shutdown.ended && replies.isEmpty()
+                || core.rests() && isQuiet() && !applied.localReads().anybodyWaits() && replies.isEmpty();
+    }
+
+    /** Returns whether no caller on this node waits for the event loop. */
+    private boolean isQuiet() {
+        return replica.site() == null // the link needs ticks
+                && calls.isEmpty()
+                && board.isEmpty()
+                && !stopping.isUnderWay();
+    }
+
+    @Override
+    public void tell(Beats beats) {
+        List<NodeId> with = shutdown.ended ? List.of() : core.restsWith();
+        NodeId under = shutdown.ended ? null : core.restsUnder();
+        boolean any = !with.isEmpty() || under != null;
+        if (any || toldOfRest) {
+            toldOfRest = any;
+            beats.rests(replica.group(), core.epoch(), with, under, nowNanos());
+        }
+    }
+
+    @Override
+    public void flush() {
+        touched = false;
+        try {
+            board.check(nowNanos());
+            do {
+                propose();
+                steps.announceCommit();
+                if (steps.hasEffects()) {
+                    effects.execute(steps.takeEffects());
+                }
+                requests.proposed();
+            } while (steps.hasEffects());
+            if (!shutdown.ended) {
+                requests.settled(settledIndex());
+            }
+            board.indexes(core.lastIndex(), core.commitIndex());
+            stopping.advance();
+        } catch (RuntimeException | Error e) {
+            shutdown.defect(e);
+        }
+        calls.flush();
+    }
+
+    private void propose() {
+        ReplicaSite site = replica.site();
+        SiteLink.Gate gate = site == null ? SiteLink.Gate.OPEN : site.gate();
+        if (shutdown.ended || gate == SiteLink.Gate.SEALED) {
+            return;
+        }
+        boolean gathers = replica.logWrites().isInRound() && core.role().leads() || core.asksToWait(); // R24
+        if (!gathers && core.role() != Role.FAULTED) {
+            // Commands that wait after a fault were never sent, and fail with that information.
+            requests.propose(nowNanos(), core.role().leads(), gate == SiteLink.Gate.DRAINING, room, steps);
+        }
+        for (Event ask : requests.reads().flush(nowNanos())) {
+            steps.ask(ask);
+        }
+    }
+
+    @Override
+    public boolean send(NodeId to, Message message) {
+        return replica.send(to, message);
+    }
+
+    @Override
+    public void end(String why) {
+        shutdown.stopNow(why);
+    }
+}

@@ -1,0 +1,79 @@
+package dev.handover.replication.internal.node;
+
+import dev.handover.GroupId;
+import dev.handover.NodeId;
+import dev.handover.replication.GroupStatus;
+import dev.handover.replication.internal.requests.Transfers;
+import dev.handover.replication.internal.slowness.SlownessMonitor;
+import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.ReplicaProtocol;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+
+/**
+ * Decides which nodes should lead one group, and tells the protocol core (R23). On the event loop, except where noted.
+ */
+public final class ReplicaRanks implements SlownessMonitor.Group {
+    private final ReplicaHost node;
+    private final Replica replica;
+    private final ReplicaProtocol core;
+    private volatile Set<NodeId> favoured = Set.of();
+
+    ReplicaRanks(ReplicaHost node, Replica replica, ReplicaProtocol core) {
+        this.node = node;
+        this.replica = replica;
+        this.core = core;
+    }
+
+    /** Sets the nodes that should lead before all others, regardless of their ranks. Any thread. */
+    public void favour(Set<NodeId> nodes) {
+        favoured = Set.copyOf(nodes);
+        node.loop().run(() -> {
+            if (node.loop().replicas().contains(replica.driver())) {
+                tellRanks();
+            }
+        });
+    }
+
+    /** Returns the known ranks of the nodes. Any thread. */
+    public SortedMap<NodeId, Integer> known() {
+        return node.ranks(group(), favoured, replica.standing().leader());
+    }
+
+    @Override
+    public Map<NodeId, Integer> loweredRanks() {
+        return node.ranks(group(), favoured, null);
+    }
+
+    @Override
+    public void tellRanks() {
+        boolean transfers = node.transfersToPreferred();
+        replica.step(new Event.Ranks(node.ranks(group(), favoured, leads() ? node.self() : null), transfers));
+    }
+
+    @Override
+    public GroupId group() {
+        return replica.group();
+    }
+
+    @Override
+    public boolean leads() {
+        return core.role().leads();
+    }
+
+    @Override
+    public GroupStatus status() {
+        return replica.status();
+    }
+
+    @Override
+    public boolean hasRoom() {
+        return replica.calls().room().hadRoom();
+    }
+
+    @Override
+    public Transfers leadershipTransfers() {
+        return replica.calls().leadershipTransfers();
+    }
+}

@@ -1,0 +1,47 @@
+package dev.handover.replication.internal.node;
+
+import dev.handover.NodeId;
+import dev.handover.ReplicaId;
+import dev.handover.replication.internal.replica.CommittedEntries;
+import dev.handover.replication.internal.requests.CoreSteps;
+import dev.handover.replication.internal.site.ReplicaSiteHost;
+import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.ReplicaProtocol;
+import dev.handover.replication.transport.Envelope;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/** Connects the link to the other site with the other parts of its replica. */
+record SiteFeedback(Replica replica, ReplicaProtocol core, CoreSteps steps) implements ReplicaSiteHost.Owner {
+    @Override
+    public void fromOtherSite(Message message) {
+        ReplicaId leader = Objects.requireNonNull(core.configuration()).leader();
+        replica.driver().received(new Envelope(replica.group(), leader, message));
+    }
+
+    @Override
+    public void release(NodeId from, Message.Forward forward) {
+        replica.calls().requests().received(from, forward, core.role().leads());
+    }
+
+    @Override
+    public long appliedIndex() {
+        return steps.appliedIndex();
+    }
+
+    @Override
+    public CompletableFuture<?> confirm() {
+        replica.touch();
+        long deadlineNanos =
+                replica.nowNanos() + replica.node().options().commandTimeout().toNanos();
+        return replica.calls().reads().ask(false, deadlineNanos).future;
+    }
+
+    @Override
+    public List<LogEntry> readCommitted(long fromIndex, int maxBytes) throws IOException {
+        return CommittedEntries.read(replica, fromIndex, replica.board().commitIndex(), maxBytes);
+    }
+}
