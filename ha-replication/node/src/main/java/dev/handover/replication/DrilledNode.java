@@ -10,6 +10,7 @@ import dev.handover.coordination.VoterStatus;
 import dev.handover.event.HaEvent;
 import dev.handover.internal.Environment;
 import dev.handover.internal.ManagedThread;
+import dev.handover.replication.internal.node.NodeRuntime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -38,6 +39,7 @@ final class DrilledNode implements DrillHost, Consumer<HaEvent> {
     private static final int FAILOVER_TIMEOUTS = 6;
 
     private final HaNode node;
+    private final NodeRuntime runtime;
     private final Environment environment;
     private final Duration settle;
     private final Runnable exit;
@@ -48,10 +50,11 @@ final class DrilledNode implements DrillHost, Consumer<HaEvent> {
     private record InSync(Set<NodeId> nodes, long sinceNanos) {}
 
     /** @param exit replaces the end of the process */
-    DrilledNode(HaNode node, Duration settle, @Nullable Runnable exit) {
+    DrilledNode(HaNode node, NodeRuntime runtime, Duration settle, @Nullable Runnable exit) {
         this.node = node;
+        this.runtime = runtime;
         this.settle = settle;
-        environment = node.runtime().environment();
+        environment = runtime.environment();
         this.exit = exit == null ? this::kill : exit;
     }
 
@@ -60,7 +63,9 @@ final class DrilledNode implements DrillHost, Consumer<HaEvent> {
         if (environment == Environment.SYSTEM) {
             Runtime.getRuntime().halt(KILLED);
         } else {
-            environment.newThread("handover-drill-crash", node::crash).start();
+            environment
+                    .newThread("handover-drill-crash", runtime.shutdown()::crash)
+                    .start();
         }
     }
 
@@ -182,7 +187,7 @@ final class DrilledNode implements DrillHost, Consumer<HaEvent> {
 
     @Override
     public void isolate(boolean cut) {
-        node.runtime().peers().isolate(cut);
+        runtime.peers().isolate(cut);
     }
 
     @Override
@@ -192,17 +197,17 @@ final class DrilledNode implements DrillHost, Consumer<HaEvent> {
 
     @Override
     public Duration failoverTime() {
-        return node.runtime().options().failureTimeout().multipliedBy(FAILOVER_TIMEOUTS);
+        return runtime.options().failureTimeout().multipliedBy(FAILOVER_TIMEOUTS);
     }
 
     @Override
     public void allowAutomaticActions(boolean allowed) {
-        node.runtime().peers().allowPreferredTransfers(allowed);
+        runtime.peers().allowPreferredTransfers(allowed);
     }
 
     @Override
     public void holdBack(boolean held) {
-        node.runtime().peers().holdPreferredTransfers(held);
+        runtime.peers().holdPreferredTransfers(held);
     }
 
     @Override
@@ -221,8 +226,7 @@ final class DrilledNode implements DrillHost, Consumer<HaEvent> {
      * for 300 ms while it waits for threads in native code, and the other nodes would see a silent leader.
      */
     private void disconnect() throws InterruptedException {
-        ManagedThread closing =
-                environment.newThread("handover-drill-exit", node.runtime().transport()::close);
+        ManagedThread closing = environment.newThread("handover-drill-exit", runtime.transport()::close);
         closing.start();
         closing.join(DISCONNECT_NANOS);
     }

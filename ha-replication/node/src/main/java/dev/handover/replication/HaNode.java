@@ -6,7 +6,6 @@ import dev.handover.ReplicaClosedException;
 import dev.handover.archive.ArchiveStatus;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.continuity.Continuity;
-import dev.handover.continuity.EvidenceScope;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.RecordStore;
@@ -17,8 +16,8 @@ import dev.handover.internal.Mutex;
 import dev.handover.io.IoErrors;
 import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.internal.NodeEnvironments;
+import dev.handover.replication.internal.node.ArchiveExtension;
 import dev.handover.replication.internal.node.NodeRuntime;
-import dev.handover.replication.internal.node.ProfiledNode;
 import dev.handover.replication.internal.node.Replica;
 import dev.handover.replication.internal.outbox.OutboxParts;
 import dev.handover.replication.internal.site.ReplicaSite;
@@ -86,24 +85,17 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
     }
 
     private final NodeRuntime runtime;
+    private final ContinuityExtension continuity;
+    private final @Nullable ArchiveExtension archive;
     private final Map<GroupId, LocalLog> logs = new ConcurrentHashMap<>();
     /** Lets only one of several callers of {@link #leadership} join its group. */
     private final Mutex joining;
 
-    private HaNode(NodeRuntime runtime) {
+    private HaNode(NodeRuntime runtime, ContinuityExtension continuity, @Nullable ArchiveExtension archive) {
         this.runtime = runtime;
+        this.continuity = continuity;
+        this.archive = archive;
         joining = new Mutex(runtime.environment());
-        runtime.recorder().readsWith(this::readThroughLeader);
-        runtime.recorder().dependsOn(new NodeDependencies(this));
-    }
-
-    /**
-     * Reads through the group's leader, as a caller of this node would. Returns null if the node has not joined the
-     * group.
-     */
-    private @Nullable CompletableFuture<?> readThroughLeader(GroupId group) {
-        LocalLog log = logs.get(group);
-        return log == null || log.hasEnded() ? null : log.read(Consistency.LINEARIZABLE, () -> true);
     }
 
     /**
@@ -136,7 +128,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
         if (stateMachine.unwrap() instanceof HostedStateMachine hosted) {
             hosted.runIn(runtime.environment());
         }
-        Replica replica = runtime.join(group, stateMachine);
+        Replica replica = runtime.membership().join(group, stateMachine);
         LocalLog log = new LocalLog(runtime, replica, stateMachine);
         replica.appliedState().outbox().connect(new OutboxLink(replica, log.leadership()));
         logs.values().removeIf(LocalLog::hasEnded);
@@ -262,7 +254,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      * Builder#archive(ArchiveSettings)}).
      */
     public Optional<ArchiveStatus> archiveStatus(GroupId group) {
-        return runtime.archiveStatus(group);
+        return archive == null ? Optional.empty() : archive.status(group);
     }
 
     /**
@@ -298,7 +290,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
     /** Returns which failures the groups of this cluster have survived, as recorded by the nodes. */
     @Override
     public Continuity continuity() {
-        return runtime.recorder().continuity();
+        return continuity.continuity();
     }
 
     /**
@@ -381,7 +373,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      *     node is closed
      */
     public CompletableFuture<Void> drain() {
-        return runtime.drain(true);
+        return runtime.membership().drain(true);
     }
 
     /**
@@ -415,7 +407,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
 
     /** Returns whether {@link #drain()} was called, and {@link #resume} was not called since. */
     public boolean isDraining() {
-        return runtime.isDraining();
+        return runtime.membership().isDraining();
     }
 
     private Replica joined(GroupId group) {
@@ -621,13 +613,12 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
             }
             NodeRuntime runtime = new NodeRuntime(node, checked, wire, store, directory, logs, together);
             runtime.wallClock(wallClock);
-            runtime.recorder()
-                    .describe(new EvidenceScope(
-                            cluster,
-                            EvidenceScope.digest(checked.toString()),
-                            runtime::releaseOf,
-                            evidenceKey,
-                            continuityTargets));
+            ContinuityExtension continuity = new ContinuityExtension(runtime, directory, evidenceKey);
+            runtime.attach(continuity);
+            ArchiveExtension archived = archive == null ? null : new ArchiveExtension(runtime, directory, archive);
+            if (archived != null) {
+                runtime.attach(archived);
+            }
             try {
                 runtime.start();
             } catch (IOException e) {
@@ -639,11 +630,8 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
                 runtime.shutdown().close();
                 throw e;
             }
-            HaNode started = new HaNode(runtime);
-            DrilledNode drilled = new DrilledNode(started, drills.settle(), exit);
-            runtime.events().subscribe(drilled);
-            runtime.recorder().drillWith(drilled, drills);
-            runtime.recorder().profileWith(new ProfiledNode(runtime, directory, onDisk.reserveBytes()));
+            HaNode started = new HaNode(runtime, continuity, archived);
+            continuity.observe(started, drills, exit, onDisk.reserveBytes());
             return started;
         }
 

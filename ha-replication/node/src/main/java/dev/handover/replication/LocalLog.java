@@ -342,7 +342,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder {
 
     @Override
     public boolean hasEnded(NodeId other) {
-        return node.hasEnded(other);
+        return node.peers().hasEnded(other);
     }
 
     @Override

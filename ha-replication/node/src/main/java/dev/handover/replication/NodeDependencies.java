@@ -7,6 +7,7 @@ import dev.handover.continuity.Dependency;
 import dev.handover.continuity.Dependency.Kind;
 import dev.handover.continuity.Dependency.State;
 import dev.handover.coordination.VoterStatus;
+import dev.handover.replication.internal.node.NodeRuntime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -17,9 +18,11 @@ final class NodeDependencies implements Supplier<List<Dependency>> {
     private static final List<String> NEED_THE_STORE = List.of("failovers", "changes of members", "starts of nodes");
 
     private final HaNode node;
+    private final NodeRuntime runtime;
 
-    NodeDependencies(HaNode node) {
+    NodeDependencies(HaNode node, NodeRuntime runtime) {
         this.node = node;
+        this.runtime = runtime;
     }
 
     @Override
@@ -87,7 +90,7 @@ final class NodeDependencies implements Supplier<List<Dependency>> {
     private Dependency store(State state, String detail) {
         String name = node.voterStatus().isPresent()
                 ? "voters"
-                : node.runtime().configurationStore().description().name();
+                : runtime.configurationStore().description().name();
         return new Dependency(Kind.COORDINATION_STORE, name, false, state, detail, NEED_THE_STORE);
     }
 }

@@ -125,7 +125,7 @@ class FullHeapIT {
             fillHeap();
             if (transport) {
                 try {
-                    node.transportLost(lost);
+                    node.peers().lost(lost);
                 } catch (OutOfMemoryError e) {
                     // Expected: it asks the transport to call again.
                 }

@@ -2,8 +2,6 @@ package dev.handover.replication.internal.context;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.archive.Archiver;
-import dev.handover.continuity.FailoverRecorder;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.StoreDescription;
 import dev.handover.event.EventBus;
@@ -44,9 +42,6 @@ public interface NodeContext {
     SnapshotThread transferThread();
 
     EventBus events();
-
-    /** Returns the record of the groups' leaders and failovers. */
-    FailoverRecorder recorder();
 
     /** Returns the registered nodes, as they were last read. */
     List<Member> members();
@@ -91,8 +86,4 @@ public interface NodeContext {
     /** Returns what decides which site creates a group; null if there is no other site. */
     @Nullable
     SiteStart siteStart();
-
-    /** Returns the archive of the groups; null if nothing is archived. */
-    @Nullable
-    Archiver archiver();
 }

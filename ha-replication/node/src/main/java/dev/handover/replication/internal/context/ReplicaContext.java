@@ -38,6 +38,9 @@ public interface ReplicaContext {
         return node().environment();
     }
 
+    /** Returns what takes the reports of this replica for the extensions of its node. */
+    GroupExtension extensions();
+
     LogStore store();
 
     /** Returns what the disk thread has to write to this replica's log. */

@@ -5,7 +5,6 @@ import dev.handover.HandoverException;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.TransferRefusedException;
-import dev.handover.archive.ArchiveStatus;
 import dev.handover.event.HaEvent.TransferStep;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.SiteStatus;
@@ -76,12 +75,11 @@ final class AdminRequests {
         return switch (request.verb()) {
             case STATUS ->
                 CompletableFuture.completedFuture(status(replica.status())
-                        + "\ndraining=" + node.isDraining()
-                        + "\ndrills=true"
+                        + "\ndraining=" + node.membership().isDraining()
                         + site(replica)
                         + waitsFor(replica)
                         + duplicates(node)
-                        + sharedArchive(replica)
+                        + ofExtensions(replica)
                         + failure(replica));
             case TRANSFER -> transfer(replica, request.argument());
             case SNAPSHOT ->
@@ -89,10 +87,10 @@ final class AdminRequests {
                         .thenApply(index -> "snapshotIndex=" + index);
             case REMOVE -> changeMembers(replica, request.argument(), true);
             case ADMIT -> changeMembers(replica, request.argument(), false);
-            case DRAIN -> node.drain(true).thenApply(seen -> "draining=true");
+            case DRAIN -> node.membership().drain(true).thenApply(seen -> "draining=true");
             case RESUME -> node.drains().resume().thenApply(seen -> "draining=false");
             case DRILL ->
-                DrillRequests.done(node.recorder().continuity(), replica.group(), request.argument())
+                Objects.requireNonNull(replica.extensions().answer(request), "drills")
                         .thenApply(AdminRequests::text);
             case SITE ->
                 SiteRequests.done(replica.group(), replica.site(), node.siteStart(), request.argument())
@@ -186,11 +184,10 @@ final class AdminRequests {
         return seen.isEmpty() ? "" : "\nduplicates=" + String.join("; ", seen);
     }
 
-    /** Returns the other cluster that archives in the same place, if there is one. */
-    private String sharedArchive(Replica replica) {
-        String shared =
-                node.archiveStatus(replica.group()).map(ArchiveStatus::shared).orElse("");
-        return shared.isEmpty() ? "" : "\nsharedArchive=" + shared;
+    private static String ofExtensions(Replica replica) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        replica.extensions().describe(fields);
+        return fields.isEmpty() ? "" : "\n" + text(fields);
     }
 
     /** Returns the entry on which the state machine threw an exception, if there is one. */

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Answers the requests of operators' tools about drills. */
-final class DrillRequests {
+public final class DrillRequests {
     private DrillRequests() {}
 
     /**
@@ -22,7 +22,7 @@ final class DrillRequests {
      *     stop}, {@code allow} or {@code acknowledge}; {@code kind}, {@code by} and {@code note} follow where they are
      *     needed
      */
-    static CompletableFuture<Map<String, Object>> done(Continuity continuity, GroupId group, String argument) {
+    public static CompletableFuture<Map<String, Object>> done(Continuity continuity, GroupId group, String argument) {
         Map<String, String> asked = new LinkedHashMap<>();
         argument.lines().forEach(line -> {
             int equal = line.indexOf('=');

@@ -62,7 +62,7 @@ public final class NodeDrain {
                         refuse(waiter, timeout);
                     }
                 });
-        node.drain(true).whenComplete((visible, failure) -> {
+        node.membership().drain(true).whenComplete((visible, failure) -> {
             if (failure == null) {
                 waiter.announced = true;
                 look();
@@ -80,7 +80,7 @@ public final class NodeDrain {
         TransferRefusedException resumed = new TransferRefusedException(
                 "[" + node.self() + "] the node was resumed before it had transferred everything");
         waiters.forEach(waiter -> answer(waiter, resumed));
-        return node.drain(false);
+        return node.membership().drain(false);
     }
 
     void happened(HaEvent event) {

@@ -121,7 +121,8 @@ public final class NodeIdCheck implements DuplicateCheck {
         }
         refusal = reason;
         LOG.error("[{}] {}", node.self(), reason);
-        node.stopReplicas(reason);
+        node.transport().connectTo(Map.of());
+        node.failure().stopReplicas(reason);
     }
 
     /** Returns why this process may not run any replica; null if it may. */

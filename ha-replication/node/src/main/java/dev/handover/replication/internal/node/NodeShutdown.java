@@ -2,7 +2,6 @@ package dev.handover.replication.internal.node;
 
 import dev.handover.GroupId;
 import dev.handover.LastCopyException;
-import dev.handover.archive.Archiver;
 import dev.handover.internal.ApplicationFutures;
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
@@ -34,9 +33,6 @@ public final class NodeShutdown {
      */
     public static final Duration DISCONNECT_DELAY = Duration.ofMillis(50);
 
-    /** Time for archiving the last commits, which possibly no other node can archive. */
-    private static final Duration ARCHIVE_MARGIN = Duration.ofSeconds(1);
-
     private final NodeRuntime node;
     private final Environment environment;
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -58,7 +54,7 @@ public final class NodeShutdown {
     public void leave(Replica replica) {
         replica.shutdown().leaderWork().closedByThisThread();
         ClosingThread.run(environment, threadName(), !isOwnThread(), () -> {
-            stopAndArchive(List.of(replica));
+            stopAll(List.of(replica));
             leaveNow(replica);
         });
     }
@@ -67,10 +63,8 @@ public final class NodeShutdown {
         return "handover-" + node.self() + "-closer";
     }
 
-    /**
-     * Stops the replicas in parallel, and archives what they know to be committed, because all nodes may be stopping.
-     */
-    private void stopAndArchive(Collection<Replica> leaving) {
+    /** Stops the replicas in parallel. */
+    private void stopAll(Collection<Replica> leaving) {
         List<CompletableFuture<Void>> deliveries =
                 leaving.stream().map(this::finishDelivery).toList();
         endTasks(leaving, node.options().drainTimeout());
@@ -81,11 +75,10 @@ public final class NodeShutdown {
         for (Replica replica : leaving) {
             node.loop().run(replica.shutdown()::stop);
         }
-        Archiver archiver = node.archiver();
-        if (archiver != null) {
+        node.extensions().groupsStop(() -> {
             inSync.forEach(this::awaitStopped);
-            archiver.finish(inSync.stream().map(Replica::group).toList(), ARCHIVE_MARGIN);
-        }
+            return inSync.stream().map(Replica::group).toList();
+        });
     }
 
     /** Ends the leader tasks while their replicas still lead, so that they do not overlap with the next leader's. */
@@ -128,19 +121,16 @@ public final class NodeShutdown {
         node.loop().run(replica.shutdown()::stop);
         awaitStopped(replica);
         replica.shutdown().leaderWork().endListeners();
-        if (node.remove(replica)) {
+        if (node.membership().remove(replica)) {
             release(replica);
-            node.recorder().left(replica.group());
+            replica.extensions().left();
             node.drains().look();
         }
     }
 
     /** Releases the replica's resources, after all tasks that were submitted for it are done. */
     private void release(Replica replica) {
-        Archiver archiver = node.archiver();
-        if (archiver != null) {
-            archiver.remove(replica.group());
-        }
+        replica.extensions().leaves();
         CompletableFuture<Boolean> logClosed = new CompletableFuture<>();
         CompletableFuture<Boolean> applied = new CompletableFuture<>();
         node.loop().run(() -> node.loop().remove(replica.driver()));
@@ -251,7 +241,7 @@ public final class NodeShutdown {
     private void closeNow() {
         endWatches();
         try {
-            stopAndArchive(node.replicas()); // all in parallel, then one after another
+            stopAll(node.replicas()); // all in parallel, then one after another
             for (Replica replica : node.replicas()) {
                 leaveNow(replica);
             }
@@ -263,7 +253,7 @@ public final class NodeShutdown {
             node.peers().leave();
             closeTransport();
         } finally {
-            node.closeArchive(); // while the event loop still answers the archiver
+            node.extensions().beforeThreadsEnd();
             node.threads().end();
             try {
                 closeStore();
@@ -276,7 +266,7 @@ public final class NodeShutdown {
 
     private void endWatches() {
         node.drains().close();
-        node.recorder().endDrills();
+        node.extensions().beforeClose();
         node.storeWatch().end();
     }
 
@@ -286,7 +276,7 @@ public final class NodeShutdown {
     }
 
     private void closeStore() {
-        node.recorder().close();
+        node.extensions().close();
         if (SharedResources.of(environment).release(node.configurationStore())) {
             node.configurationStore().close();
         }
@@ -301,7 +291,7 @@ public final class NodeShutdown {
             return;
         }
         endWatches();
-        node.closeArchive();
+        node.extensions().beforeThreadsEnd();
         node.threads().kill();
         closeTransport();
         node.unwatch();

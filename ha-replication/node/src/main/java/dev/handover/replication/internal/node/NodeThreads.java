@@ -1,7 +1,5 @@
 package dev.handover.replication.internal.node;
 
-import dev.handover.GroupId;
-import dev.handover.archive.ArchiveSettings;
 import dev.handover.event.EventBus;
 import dev.handover.internal.Environment;
 import dev.handover.replication.internal.calls.Applier;
@@ -12,14 +10,10 @@ import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.SnapshotThread;
 import dev.handover.replication.internal.threads.Worker;
 import dev.handover.replication.internal.values.NodeOptions;
-import dev.handover.replication.internal.values.OtherSite;
 import dev.handover.replication.storage.Journals;
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** The threads that serve all groups of one node. */
 final class NodeThreads {
@@ -36,10 +30,7 @@ final class NodeThreads {
     /**
      * Creates the threads; {@link #start} starts them.
      *
-     * @param replicas finds the replica of a group
      * @param transport runs a task on the transport's thread
-     * @param lookAtSnapshots is called every 500 ms
-     * @param lookAtTransfers is called every 10 ms while it returns true
      */
     NodeThreads(
             Environment environment,
@@ -47,20 +38,17 @@ final class NodeThreads {
             NodeOptions options,
             EventBus events,
             Journals journals,
-            Function<GroupId, NodeLoop.@Nullable Member> replicas,
-            Predicate<Runnable> transport,
-            BooleanSupplier lookAtSnapshots,
-            BooleanSupplier lookAtTransfers) {
-        loop = new NodeLoop(environment, name + "-loop", options.protocol(), replicas, transport);
-        ArchiveSettings archive = options.archive();
-        long backlogBytes = Math.max(
-                archive == null ? 0 : archive.backlogBytes(),
-                options.otherSite() == null ? 0 : OtherSite.BACKLOG_BYTES);
-        disk = new DiskWriter(name + "-disk", loop, journals, backlogBytes);
+            JoinedReplicas replicas,
+            Predicate<Runnable> transport) {
+        loop = new NodeLoop(environment, name + "-loop", options.protocol(), replicas::driver, transport);
+        disk = new DiskWriter(name + "-disk", loop, journals, options.backlogBytes());
         applier = new Applier(name + "-apply", loop);
         callbackWatch = new CallbackWatchdog(applier, events, options.commandTimeout());
-        snapshots = new SnapshotThread(environment, name + "-snapshot", 500, lookAtSnapshots);
-        transfers = new SnapshotThread(environment, name + "-transfer", 10, lookAtTransfers);
+        snapshots = new SnapshotThread(environment, name + "-snapshot", 500, () -> {
+            applier.run(replicas::lookAtSnapshots);
+            return true;
+        });
+        transfers = new SnapshotThread(environment, name + "-transfer", 10, replicas::lookAtTransfers);
         rehearsing = new FailoverWarmUp(environment, name + "-rehearsal", options.protocol());
     }
 

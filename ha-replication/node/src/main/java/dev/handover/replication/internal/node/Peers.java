@@ -157,7 +157,7 @@ public final class Peers implements TransportListener {
      * Returns whether the node's last connected process has ended, because its host refuses connections. False if
      * unknown. Without an earlier connection, the address that refuses may be an outdated one.
      */
-    boolean hasEnded(NodeId peer) {
+    public boolean hasEnded(NodeId peer) {
         return refusing.contains(peer) && !connected.containsKey(peer);
     }
 
@@ -197,7 +197,9 @@ public final class Peers implements TransportListener {
         }
         addresses
                 .keySet()
-                .removeIf(peer -> !named.containsKey(peer) && !connected.containsKey(peer) && !node.countsOn(peer));
+                .removeIf(peer -> !named.containsKey(peer)
+                        && !connected.containsKey(peer)
+                        && !node.joined().countsOn(peer));
         addresses.putAll(named);
         gone.removeIf(
                 peer -> !addresses.containsKey(peer) && !voters.addresses().containsKey(peer));
@@ -274,7 +276,8 @@ public final class Peers implements TransportListener {
     /** Returns whether the leadership may be transferred to a preferred node now (R23). */
     boolean transfersToPreferred() {
         boolean wanted = transfersAllowed && !transfersHeld;
-        return node.options().transferToPreferred() && (wanted || node.isDraining());
+        return node.options().transferToPreferred()
+                && (wanted || node.membership().isDraining());
     }
 
     /** Returns false while a person has stopped automatic actions. */
@@ -357,7 +360,7 @@ public final class Peers implements TransportListener {
 
     @Override
     public void lost(String reason) {
-        node.transportLost(reason);
+        node.failure().transportLost(reason);
     }
 
     @Override

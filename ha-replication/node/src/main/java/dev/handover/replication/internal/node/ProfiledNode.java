@@ -21,19 +21,24 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the profile and the risks access to the state of a node. Any thread. */
 public final class ProfiledNode implements ProfileHost {
     private final NodeRuntime node;
+    private final Function<GroupId, Optional<ArchiveStatus>> archives;
     private final Setup setup;
 
     /** Describes a node whose transport has started. */
-    public ProfiledNode(NodeRuntime node, Path directory, long reserveBytes) {
+    public ProfiledNode(
+            NodeRuntime node, Function<GroupId, Optional<ArchiveStatus>> archives, Path directory, long reserveBytes) {
         this.node = node;
+        this.archives = archives;
         ArchiveSettings archive = node.options().archive();
         setup = new Setup(
                 node.self(),
@@ -90,7 +95,9 @@ public final class ProfiledNode implements ProfileHost {
     @Override
     public SortedMap<GroupId, String> groups() {
         SortedMap<GroupId, String> groups = new TreeMap<>();
-        node.replicas().forEach(replica -> groups.put(replica.group(), node.releaseOf(replica.group())));
+        node.replicas()
+                .forEach(replica ->
+                        groups.put(replica.group(), replica.appliedState().release()));
         return groups;
     }
 
@@ -130,7 +137,7 @@ public final class ProfiledNode implements ProfileHost {
     public SortedMap<GroupId, String> archiveProblems() {
         SortedMap<GroupId, String> problems = new TreeMap<>();
         for (Replica replica : node.replicas()) {
-            node.archiveStatus(replica.group())
+            archives.apply(replica.group())
                     .filter(ProfiledNode::isFailing)
                     .ifPresent(status -> problems.put(status.group(), status.problem()));
         }

@@ -6,10 +6,10 @@ import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
 import dev.handover.ReplicaClosedException;
 import dev.handover.ReplicaId;
-import dev.handover.archive.NewestEntries;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.HostedStateMachine;
+import dev.handover.replication.internal.context.GroupExtension;
 import dev.handover.replication.internal.context.NodeContext;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.context.SnapshotBoard;
@@ -66,7 +66,6 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
     private final String label;
     private final LogStore store;
     private final @Nullable HostedStateMachine hosted;
-    private final NewestEntries forArchive = new NewestEntries();
     private final ConfigurationStoreClient storeClient;
     private final LogWrites logWrites;
     private final GroupApplier applied;
@@ -79,6 +78,7 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
     private final ReplicaShutdown shutdown;
     private final ReplicaDriver driver;
     private final @Nullable ReplicaSite site;
+    private volatile GroupExtension extensions = GroupExtension.NONE;
 
     public Replica(ReplicaHost node, GroupId group, LogStore store, StateMachine stateMachine) {
         this.node = node;
@@ -125,6 +125,12 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
         return core;
     }
 
+    /** Sets what gets the reports of this replica, and may keep entries in its log. Call it before the start. */
+    public void extendWith(GroupExtension value) {
+        extensions = value;
+        logWrites.keepFrom(() -> Math.min(value.neededFrom(), site == null ? Long.MAX_VALUE : site.neededFrom()));
+    }
+
     // ---- the parts
 
     public ReplicaDriver driver() {
@@ -152,11 +158,6 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
         return hosted;
     }
 
-    /** Returns the newest entries, for the archive. */
-    NewestEntries forArchive() {
-        return forArchive;
-    }
-
     public GroupApplier appliedState() {
         return applied;
     }
@@ -178,6 +179,11 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
     /** Returns the link to the other site; null if there is none. */
     public @Nullable ReplicaSite site() {
         return site;
+    }
+
+    @Override
+    public GroupExtension extensions() {
+        return extensions;
     }
 
     @Override

@@ -49,7 +49,7 @@ public final class ReplicaCalls implements Commands.Owner {
         admission = new Admission(node.options().maxPending(), node.options().maxPendingBytes());
         replies = new ReplySender(replica, node.maxMessageBytes());
         room = new DiskRoom(replica, steps::step);
-        requests = new Requests(replica, this, applied, replica.forArchive());
+        requests = new Requests(replica, this, applied);
         leadershipTransfers = new Transfers(replica, node.options(), completions);
         memberChanges = new MemberChanges(replica, node.options(), completions);
     }

@@ -144,7 +144,7 @@ public final class StoreMonitor {
     private void look(long nowNanos) {
         node.pauses().beat(nowNanos, node.environment().currentTimeMillis());
         if (nowNanos - lookedNanos > PAUSE_NANOS) {
-            node.recorder().paused(Duration.ofNanos(nowNanos - lookedNanos - LOOK_NANOS));
+            node.extensions().paused(Duration.ofNanos(nowNanos - lookedNanos - LOOK_NANOS));
         }
         // A pause of the whole process counts for at most two intervals, because an answer could not be received,
         // either.

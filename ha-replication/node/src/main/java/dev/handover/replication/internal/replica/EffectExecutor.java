@@ -166,7 +166,7 @@ public final class EffectExecutor {
         GroupId group = replica.group();
         NodeId self = replica.self().node();
         if (step.step() == HaEvent.TakeOverStep.SUSPECTED && core.lastIndex() > core.commitIndex()) {
-            replica.node().recorder().lostAtWork(group, core.leaderHeardNanos());
+            replica.extensions().leaderLost(core.leaderHeardNanos());
         }
         replica.publish(new HaEvent.TakeOver(
                 replica.environment().now(),

@@ -2,7 +2,6 @@ package dev.handover.replication.internal.requests;
 
 import dev.handover.HandoverException;
 import dev.handover.NodeId;
-import dev.handover.archive.NewestEntries;
 import dev.handover.replication.internal.calls.Completions;
 import dev.handover.replication.internal.calls.Origin;
 import dev.handover.replication.internal.calls.OutboxAcknowledgement;
@@ -30,7 +29,6 @@ public final class Requests {
     private final ReplicaContext replica;
     private final Completions completions;
     private final GroupApplier applied;
-    private final NewestEntries forArchive;
     private final Commands commands;
     private final PendingAnswers pendingAnswers;
     private final Reads reads;
@@ -42,11 +40,10 @@ public final class Requests {
     private boolean ended;
     private volatile long droppedLease;
 
-    public Requests(ReplicaContext replica, Commands.Owner owner, GroupApplier applied, NewestEntries forArchive) {
+    public Requests(ReplicaContext replica, Commands.Owner owner, GroupApplier applied) {
         this.replica = replica;
         completions = owner.completions();
         this.applied = applied;
-        this.forArchive = forArchive;
         NodeOptions options = replica.node().options();
         commands = new Commands(replica, owner, options);
         pendingAnswers = new PendingAnswers(replica, commands::lostHere);
@@ -123,7 +120,7 @@ public final class Requests {
     public boolean execute(Effect effect) {
         if (effect instanceof Effect.Apply apply) {
             List<LogEntry> entries = apply.entries();
-            forArchive.add(entries);
+            replica.extensions().committed(entries);
             @Nullable Origin @Nullable [] waiting = pendingAnswers.waitingFor(entries);
             replica.node().applier().run(new GroupApplier.Task(applied, entries, waiting, 0));
         } else if (effect instanceof Effect.Accepted accepted) {

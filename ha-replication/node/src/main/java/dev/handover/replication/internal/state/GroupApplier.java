@@ -336,15 +336,7 @@ public final class GroupApplier {
             return; // the other site has recorded its own failovers
         }
         try {
-            replica.node()
-                    .recorder()
-                    .led(
-                            replica.group(),
-                            barrier.epoch(),
-                            barrier.index(),
-                            barrier.timestamp(),
-                            barrier.payload(),
-                            appliedIndex);
+            replica.extensions().led(barrier, appliedIndex);
         } catch (RuntimeException | Error e) {
             LOG.warn("{} epoch {} cannot be recorded as a failover", replica.label(), barrier.epoch(), e);
         }

@@ -1,11 +1,11 @@
 package dev.handover.replication.internal.store;
 
 import dev.handover.NodeId;
-import dev.handover.archive.Archiver;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.context.GroupExtension;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.history.SiteStart;
 import dev.handover.replication.protocol.Event;
@@ -106,15 +106,15 @@ final class NewGroupCheck {
     }
 
     private CompletableFuture<Optional<VersionedConfiguration>> unlessArchived(Optional<VersionedConfiguration> found) {
-        Archiver archiver = replica.node().archiver();
-        if (archiver == null) {
+        GroupExtension.Backup archive = replica.extensions().backup();
+        if (archive == null) {
             waitsFor = "";
             return CompletableFuture.completedFuture(found);
         }
         if (waitsFor.isEmpty()) {
             waitsFor = "the archive is being asked whether it has a history of group " + replica.group();
         }
-        return archiver.restorable(replica.group())
+        return archive.restorable()
                 .handle((archived, failure) -> failure == null ? answered(archived) : unanswered(failure))
                 .thenCompose(answer -> answer)
                 .thenCompose(archived -> archived.isEmpty()
@@ -122,7 +122,7 @@ final class NewGroupCheck {
                         : store.read(replica.group()) // another node may have created it meanwhile
                                 .thenCompose(again -> again.isPresent()
                                         ? CompletableFuture.completedFuture(again)
-                                        : unlessWanted(archived)));
+                                        : unlessWanted(archive, archived)));
     }
 
     private CompletableFuture<String> answered(String archived) {
@@ -156,10 +156,11 @@ final class NewGroupCheck {
         return unknown;
     }
 
-    private CompletableFuture<Optional<VersionedConfiguration>> unlessWanted(String archived) {
+    private CompletableFuture<Optional<VersionedConfiguration>> unlessWanted(
+            GroupExtension.Backup archive, String archived) {
         return GroupRemoval.wasCarriedOut(store, replica.group()).thenApply(wanted -> {
             if (!wanted) {
-                String refusal = refusal(archived);
+                String refusal = refusal(archive, archived);
                 replica.post(new Event.DataLost(refusal));
                 throw new CompletionException(new IOException(refusal));
             }
@@ -167,12 +168,12 @@ final class NewGroupCheck {
         });
     }
 
-    private String refusal(String archived) {
+    private String refusal(GroupExtension.Backup archive, String archived) {
         String option = store.description().option();
         return "The configuration store has no group " + replica.group() + ", but the archive has its history: "
                 + archived + ". An empty group does not take its place by itself. To restore it, stop all nodes of the"
                 + " group and run 'ha-admin archive restore --store "
-                + replica.node().archiver() + " --group "
+                + archive.location() + " --group "
                 + replica.group() + " --node " + replica.self().node() + " --to "
                 + replica.node().directoryOf(replica.group()).getParent()
                 + " " + option + "'. To start empty without these data, run 'ha-admin group forget " + replica.group()

@@ -59,6 +59,11 @@ public record NodeOptions(
         }
     }
 
+    /** Returns the size limit for entries that are kept only for the archive or the other site. */
+    public long backlogBytes() {
+        return Math.max(archive == null ? 0 : archive.backlogBytes(), otherSite == null ? 0 : OtherSite.BACKLOG_BYTES);
+    }
+
     /** Returns the duration of a wait in nanoseconds. Durations that mean "for ever" are limited to a hundred years. */
     public static long nanosOfWait(Duration wait) {
         return wait.isNegative() ? 0 : wait.compareTo(FOR_EVER) >= 0 ? FOR_EVER.toNanos() : wait.toNanos();

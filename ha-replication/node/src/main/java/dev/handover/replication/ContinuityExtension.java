@@ -1,0 +1,147 @@
+package dev.handover.replication;
+
+import dev.handover.GroupId;
+import dev.handover.NodeId;
+import dev.handover.continuity.Continuity;
+import dev.handover.continuity.DrillOptions;
+import dev.handover.continuity.EvidenceKey;
+import dev.handover.continuity.EvidenceScope;
+import dev.handover.continuity.FailoverRecorder;
+import dev.handover.replication.internal.context.GroupExtension;
+import dev.handover.replication.internal.node.DrillRequests;
+import dev.handover.replication.internal.node.NodeExtension;
+import dev.handover.replication.internal.node.NodeRuntime;
+import dev.handover.replication.internal.node.ProfiledNode;
+import dev.handover.replication.internal.node.Replica;
+import dev.handover.replication.internal.values.NodeOptions;
+import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.Message;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Attaches the records of continuity to a node, with its drills and its profile. Any thread. */
+final class ContinuityExtension implements NodeExtension {
+    private final NodeRuntime node;
+    private final Path directory;
+    private final FailoverRecorder recorder;
+
+    /**
+     * Creates the extension.
+     *
+     * @param directory the node's data directory
+     * @param key signs the records; null for none
+     */
+    ContinuityExtension(NodeRuntime node, Path directory, @Nullable EvidenceKey key) {
+        this.node = node;
+        this.directory = directory;
+        NodeOptions options = node.options();
+        recorder = new FailoverRecorder(node.self(), options.continuityTargets(), directory);
+        recorder.describe(new EvidenceScope(
+                options.cluster(),
+                EvidenceScope.digest(options.toString()),
+                this::releaseOf,
+                key,
+                options.continuityTargets()));
+    }
+
+    /** Returns the release of the group's state machine; empty if it has none, or if the group is not joined. */
+    private String releaseOf(GroupId group) {
+        Replica replica = node.replica(group);
+        return replica == null ? "" : replica.appliedState().release();
+    }
+
+    Continuity continuity() {
+        return recorder.continuity();
+    }
+
+    @Override
+    public void start() {
+        if (node.options().recordsFailovers()) {
+            node.events().subscribe(recorder);
+            recorder.clock(node::wallClockMillis);
+            recorder.start(node.configurationStore()::records);
+        } else {
+            recorder.off("failovers are not recorded: HaNode.Builder.recordFailovers(false) has switched it off");
+        }
+    }
+
+    /**
+     * Begins what uses the node as an application does: measuring reads, drills and the profile.
+     *
+     * @param exit replaces the end of the process in a drill
+     * @param reserveBytes disk space that the logs leave free
+     */
+    void observe(HaNode started, DrillOptions drills, @Nullable Runnable exit, long reserveBytes) {
+        recorder.readsWith(group -> readThroughLeader(started, group));
+        recorder.dependsOn(new NodeDependencies(started, node));
+        DrilledNode drilled = new DrilledNode(started, node, drills.settle(), exit);
+        node.events().subscribe(drilled);
+        recorder.drillWith(drilled, drills);
+        recorder.profileWith(new ProfiledNode(node, started::archiveStatus, directory, reserveBytes));
+    }
+
+    /** Reads as a caller of this node would. Returns null if the node has not joined the group. */
+    private static @Nullable CompletableFuture<?> readThroughLeader(HaNode started, GroupId group) {
+        return started.log(group)
+                .map(log -> log.read(Consistency.LINEARIZABLE, () -> true))
+                .orElse(null);
+    }
+
+    @Override
+    public GroupExtension groupJoined(Replica replica) {
+        return new OfGroup(recorder, replica.group());
+    }
+
+    @Override
+    public void paused(Duration time) {
+        recorder.paused(time);
+    }
+
+    @Override
+    public void beforeClose() {
+        recorder.endDrills();
+    }
+
+    @Override
+    public void close() {
+        recorder.close();
+    }
+
+    private record OfGroup(FailoverRecorder recorder, GroupId group) implements GroupExtension {
+        @Override
+        public void starts(List<NodeId> connected) {
+            recorder.connected(connected);
+        }
+
+        @Override
+        public void led(LogEntry barrier, long appliedIndex) {
+            recorder.led(group, barrier.epoch(), barrier.index(), barrier.timestamp(), barrier.payload(), appliedIndex);
+        }
+
+        @Override
+        public void leaderLost(long heardNanos) {
+            recorder.lostAtWork(group, heardNanos);
+        }
+
+        @Override
+        public void left() {
+            recorder.left(group);
+        }
+
+        @Override
+        public void describe(Map<String, Object> status) {
+            status.put("drills", true);
+        }
+
+        @Override
+        public @Nullable CompletableFuture<Map<String, Object>> answer(Message.AdminRequest request) {
+            return request.verb() == Message.AdminVerb.DRILL
+                    ? DrillRequests.done(recorder.continuity(), group, request.argument())
+                    : null;
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package dev.handover.replication.internal.context;
+
+import dev.handover.NodeId;
+import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.Message;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a {@code NodeExtension} for one group. No method may block. {@link #committed}, {@link #led} and
+ * {@link #leaderLost} run during a failover, so they use no lambdas. Any thread, except where noted.
+ */
+public interface GroupExtension {
+    /** Ignores all reports. */
+    GroupExtension NONE = new GroupExtension() {};
+
+    /** A copy of the group outside the cluster. */
+    interface Backup {
+        /** Returns its location, as {@code ha-admin} takes it. */
+        String location();
+
+        /** Describes what it can restore; empty if nothing. Fails if it does not answer. */
+        CompletableFuture<String> restorable();
+    }
+
+    // ---- what the replica reports
+
+    /** Called before the replica starts, with the nodes that are connected already. On the event loop. */
+    default void starts(List<NodeId> connected) {}
+
+    /** Takes entries that were just committed. On the event loop. */
+    default void committed(List<LogEntry> entries) {}
+
+    /** Takes the first entry of a leadership, which is applied after this index. On the applier thread. */
+    default void led(LogEntry barrier, long appliedIndex) {}
+
+    /**
+     * Notes that a leader with uncommitted entries is suspected, and when its last message arrived. On the event loop.
+     */
+    default void leaderLost(long heardNanos) {}
+
+    /** Called when the replica has stopped, before its log is closed. */
+    default void leaves() {}
+
+    /** Called when the replica's log is closed, and nothing more is applied. */
+    default void left() {}
+
+    // ---- what the node asks
+
+    /** Returns the first entry that must stay in the log; {@link Long#MAX_VALUE} if none is needed. */
+    default long neededFrom() {
+        return Long.MAX_VALUE;
+    }
+
+    /** Returns what may have a history of the group that the configuration store lacks; null if there is nothing. */
+    default @Nullable Backup backup() {
+        return null;
+    }
+
+    /** Adds names and values to the status for operators' tools. */
+    default void describe(Map<String, Object> status) {}
+
+    /** Executes the request of an operator's tool; returns null if it is for another extension. */
+    default @Nullable CompletableFuture<Map<String, Object>> answer(Message.AdminRequest request) {
+        return null;
+    }
+}

@@ -1,0 +1,220 @@
+package dev.handover.replication.internal.node;
+
+import dev.handover.GroupId;
+import dev.handover.NodeId;
+import dev.handover.Registration;
+import dev.handover.ReplicaClosedException;
+import dev.handover.coordination.Member;
+import dev.handover.coordination.MemberAttributes;
+import dev.handover.internal.ApplicationFutures;
+import dev.handover.internal.Environment;
+import dev.handover.internal.Mutex;
+import dev.handover.io.IoErrors;
+import dev.handover.logging.Loggers;
+import dev.handover.replication.StateMachine;
+import dev.handover.replication.internal.disk.OpeningLog;
+import dev.handover.replication.internal.history.SiteStart;
+import dev.handover.replication.internal.threads.Answer;
+import dev.handover.replication.protocol.FeatureLevels;
+import dev.handover.replication.storage.LeftLog;
+import dev.handover.replication.storage.LogStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Joins and leaves groups, and announces them in the configuration store, with whether the node drains. Any thread. */
+public final class NodeMembership {
+    private static final Logger LOG = Loggers.of(NodeRuntime.class);
+
+    private final NodeRuntime node;
+    private final Environment environment;
+    private final NodeId self;
+    private final JoinedReplicas replicas;
+    private final Path directory;
+    private final NodeRuntime.LogStores logStores;
+    /** Held while the groups or the announcement change, which includes the opening of a log. */
+    private final Mutex lock;
+
+    private volatile boolean draining;
+    private @Nullable Registration memberWatch;
+
+    NodeMembership(NodeRuntime node, JoinedReplicas replicas, Path directory, NodeRuntime.LogStores logStores) {
+        this.node = node;
+        this.replicas = replicas;
+        this.directory = directory;
+        this.logStores = logStores;
+        environment = node.environment();
+        self = node.self();
+        lock = new Mutex(environment);
+    }
+
+    /** Announces this node, and begins to watch for the others. */
+    void start() {
+        lock.lock();
+        try {
+            announce();
+            memberWatch = node.configurationStore().membership().watch(node.peers()::members);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Announces to all nodes whether this one drains. */
+    public CompletableFuture<Void> drain(boolean wanted) {
+        lock.lock();
+        try {
+            if (node.shutdown().hasBegun()) {
+                return Answer.failed(
+                        node.applier(), new ReplicaClosedException("node " + self + " is closed; start another"));
+            }
+            draining = wanted;
+            return ApplicationFutures.of(environment, announce());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    public boolean isDraining() {
+        return draining;
+    }
+
+    private SortedMap<String, String> attributes() {
+        TreeMap<String, String> all = new TreeMap<>(node.options().attributes());
+        if (draining) {
+            all.put(MemberAttributes.DRAINING, "true");
+        }
+        return all;
+    }
+
+    private CompletableFuture<Void> announce() {
+        Map<GroupId, UUID> logs = new TreeMap<>();
+        for (Replica replica : replicas.all()) {
+            logs.put(replica.group(), replica.self().logId());
+        }
+        InetSocketAddress address = node.transport().address();
+        CompletableFuture<Void> visible = node.idCheck()
+                .announce(new Member(
+                        self,
+                        address.getHostString(),
+                        address.getPort(),
+                        node.transport().protocolVersion(),
+                        FeatureLevels.readable(node.options().protocol().featureLevel()),
+                        logs,
+                        attributes()));
+        visible.whenComplete((done, failure) -> {
+            if (failure != null && !node.shutdown().hasBegun() && node.idCheck().refusal() == null) {
+                LOG.warn(
+                        "[{}] could not announce itself in the configuration store, other nodes may not find it: {}",
+                        self,
+                        String.valueOf(failure));
+            }
+        });
+        return visible;
+    }
+
+    /** Opens the log of the group, and starts its replica. Blocks. */
+    public Replica join(GroupId group, StateMachine stateMachine) {
+        lock.lock();
+        try {
+            if (node.shutdown().hasBegun()) {
+                throw new ReplicaClosedException("[" + group + " " + self + "] the node is closed; start another");
+            }
+            if (replicas.of(group) != null) {
+                throw new IllegalStateException("node " + self + " has joined group " + group
+                        + " already; keep and use what the first join returned. A log can be closed and joined again");
+            }
+            String refusal = node.idCheck().refusal();
+            if (refusal != null) {
+                throw new IllegalStateException("[" + group + " " + self + "] " + refusal);
+            }
+            Replica replica = new Replica(node, group, open(group), stateMachine);
+            replica.extendWith(node.extensions().groupJoined(replica));
+            replicas.add(replica);
+            // Announced first, because the store lets a replica start only if no other process has announced the group
+            // under this id.
+            announce();
+            node.loop().run(() -> start(replica));
+            return replica;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** On the event loop. */
+    private void start(Replica replica) {
+        node.loop().add(replica.driver());
+        replica.extensions().starts(node.connected()); // the replica is notified of later connections
+        replica.driver().start(node.connected());
+        replica.ranks().tellRanks();
+        String refusedMeanwhile = node.idCheck().refusal();
+        if (refusedMeanwhile != null) {
+            replica.shutdown().nodeFailed(refusedMeanwhile);
+        }
+    }
+
+    private LogStore open(GroupId group) {
+        Path place = directory.resolve(group.value());
+        try {
+            return open(group, place);
+        } catch (IOException e) {
+            throw new UncheckedIOException(
+                    "[" + group + " " + self + "] cannot open the log in " + place + ": " + IoErrors.reason(e), e);
+        }
+    }
+
+    /** Opens the log of a group, or a new one if its site has given way to the other one. */
+    private LogStore open(GroupId group, Path place) throws IOException {
+        LogStore store =
+                logStores.open(place, group, self, new OpeningLog(environment, group, self, node.events()::publish));
+        SiteStart siteStart = node.siteStart();
+        String left = siteStart == null ? null : siteStart.siteReturn().whyLeft(group, store.recovered(), place);
+        if (left == null) {
+            return store;
+        }
+        store.endInOrder();
+        store.close();
+        LOG.warn("[{} {}] {}. It is kept in {}", group, self, left, LeftLog.setAside(place, left));
+        return logStores.open(place, group, self, new OpeningLog(environment, group, self, node.events()::publish));
+    }
+
+    /**
+     * Removes the replica from this node's groups, and notifies the other nodes. Returns false if it was removed
+     * before.
+     */
+    boolean remove(Replica replica) {
+        lock.lock();
+        try {
+            if (!replicas.remove(replica)) {
+                return false;
+            }
+            if (!node.shutdown().hasBegun()) {
+                announce();
+            }
+            return true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Stops watching for other nodes. */
+    void unwatch() {
+        lock.lock();
+        try {
+            Registration watch = memberWatch;
+            if (watch != null) {
+                memberWatch = null;
+                watch.close();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+}
