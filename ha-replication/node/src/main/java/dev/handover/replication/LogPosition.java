@@ -1,7 +1,7 @@
 package dev.handover.replication;
 
 import dev.handover.StaleReadException;
-import dev.handover.replication.internal.node.Replica;
+import dev.handover.replication.internal.replica.Replica;
 import java.util.UUID;
 
 /**

@@ -2,8 +2,8 @@ package dev.handover.replication;
 
 import dev.handover.GroupId;
 import dev.handover.internal.Environment;
-import dev.handover.replication.internal.node.Replica;
 import dev.handover.replication.internal.outbox.OutboxDelivery;
+import dev.handover.replication.internal.replica.Replica;
 import java.time.Duration;
 
 /** Connects the delivery of an outbox with the replica that may lead. */

@@ -7,7 +7,7 @@ import dev.handover.Await;
 import dev.handover.replication.TestCluster.Journal;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.internal.node.NodeRuntime;
-import dev.handover.replication.internal.node.Replica;
+import dev.handover.replication.internal.replica.Replica;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

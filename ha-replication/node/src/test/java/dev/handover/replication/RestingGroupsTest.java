@@ -7,7 +7,7 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.replication.internal.node.NodeRuntime;
-import dev.handover.replication.internal.node.Replica;
+import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.transport.Envelope;
 import java.util.ArrayList;

@@ -15,7 +15,7 @@ import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.TestCluster.SnapshotJournal;
-import dev.handover.replication.internal.node.Replica;
+import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.replication.recovery.EntrySkip;
 import dev.handover.replication.recovery.RecoveryRefusedException;

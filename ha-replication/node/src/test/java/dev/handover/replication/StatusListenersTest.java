@@ -3,7 +3,7 @@ package dev.handover.replication;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.internal.node.Replica;
+import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.status.StatusListeners;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;

@@ -17,8 +17,9 @@
  *   <li>{@code status}: the published state, its listeners, and warnings
  *   <li>{@code slowness}: finds a slow node
  *   <li>{@code site}: the link to a second site
- *   <li>{@code replica}: executes the effects of the protocol core, and ends a replica
- *   <li>{@code node}: creates and connects all of them
+ *   <li>{@code replica}: connects the parts of one group, and steps its protocol core
+ *   <li>{@code node}: what the groups share, and their start and end
+ *   <li>{@code extensions}: attaches the archive and continuity
  * </ol>
  */
 @NullMarked

@@ -109,6 +109,6 @@ public interface ReplicaContext {
     /** Passes an event to the protocol core immediately. */
     void step(Event event);
 
-    /** Has {@code Replica.flush} called after all waiting tasks were run. */
+    /** Has {@code ReplicaDriver.flush} called after all waiting tasks were run. */
     void touch();
 }

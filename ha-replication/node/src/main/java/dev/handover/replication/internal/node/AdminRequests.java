@@ -9,6 +9,7 @@ import dev.handover.event.HaEvent.TransferStep;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.SiteStatus;
 import dev.handover.replication.TransferResult;
+import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.site.ReplicaSite;
 import dev.handover.replication.internal.site.SiteRequests;
 import dev.handover.replication.internal.state.SnapshotQuestion;

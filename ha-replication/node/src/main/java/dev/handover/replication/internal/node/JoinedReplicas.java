@@ -3,6 +3,8 @@ package dev.handover.replication.internal.node;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.replication.internal.replica.Replica;
+import dev.handover.replication.internal.replica.ReplicaDriver;
 import dev.handover.replication.recovery.CommittedPosition;
 import java.util.Collection;
 import java.util.Map;

@@ -11,6 +11,7 @@ import dev.handover.TransferRefusedException;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.MemberAttributes;
 import dev.handover.event.HaEvent;
+import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.threads.Answer;
 import dev.handover.replication.internal.values.Standing;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package dev.handover.replication.internal.node;
 
 import dev.handover.GroupId;
 import dev.handover.replication.internal.context.GroupExtension;
+import dev.handover.replication.internal.replica.Replica;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;

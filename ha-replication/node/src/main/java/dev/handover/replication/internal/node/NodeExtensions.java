@@ -3,6 +3,7 @@ package dev.handover.replication.internal.node;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.replication.internal.context.GroupExtension;
+import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message;
 import java.time.Duration;

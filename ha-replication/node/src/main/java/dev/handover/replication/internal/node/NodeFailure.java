@@ -4,6 +4,7 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaFaultedException;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.calls.Applier;
+import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.threads.FatalErrorReport;
 import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.Worker;

@@ -7,6 +7,7 @@ import dev.handover.coordination.Member;
 import dev.handover.coordination.NodeIdInUseException;
 import dev.handover.coordination.StoreDescription;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.transport.Hello;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -126,8 +127,7 @@ public final class NodeIdCheck implements DuplicateCheck {
     }
 
     /** Returns why this process may not run any replica; null if it may. */
-    @Nullable
-    String refusal() {
+    public @Nullable String refusal() {
         return refusal;
     }
 

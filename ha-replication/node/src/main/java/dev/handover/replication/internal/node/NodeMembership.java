@@ -14,6 +14,7 @@ import dev.handover.logging.Loggers;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.disk.OpeningLog;
 import dev.handover.replication.internal.history.SiteStart;
+import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.threads.Answer;
 import dev.handover.replication.protocol.FeatureLevels;
 import dev.handover.replication.storage.LeftLog;

@@ -12,6 +12,8 @@ import dev.handover.replication.internal.disk.DiskWriter;
 import dev.handover.replication.internal.history.HistorySearch;
 import dev.handover.replication.internal.history.SitePeers;
 import dev.handover.replication.internal.history.SiteStart;
+import dev.handover.replication.internal.replica.Replica;
+import dev.handover.replication.internal.replica.ReplicaHost;
 import dev.handover.replication.internal.slowness.SlownessMonitor;
 import dev.handover.replication.internal.status.EventLog;
 import dev.handover.replication.internal.store.CommitAnswers;

@@ -6,6 +6,7 @@ import dev.handover.internal.ApplicationFutures;
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.replica.LeaderWork;
+import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.threads.ClosingThread;
 import dev.handover.replication.internal.values.SharedResources;
 import java.time.Duration;
@@ -44,7 +45,7 @@ public final class NodeShutdown {
     }
 
     /** Returns whether closing has begun or is complete. */
-    boolean hasBegun() {
+    public boolean hasBegun() {
         return closing.get();
     }
 

@@ -9,6 +9,7 @@ import dev.handover.coordination.StoreDescription;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.history.HistorySearch;
 import dev.handover.replication.internal.history.SitePeers;
+import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.store.VoterLink;
 import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.Task;
@@ -301,7 +302,7 @@ public final class Peers implements TransportListener {
         }
     }
 
-    /** Implements {@link ReplicaHost#ranks}. */
+    /** Implements {@code ReplicaHost.ranks}. */
     SortedMap<NodeId, Integer> ranks(GroupId group, Set<NodeId> favoured, @Nullable NodeId leader) {
         Set<NodeId> slow = node.slowness().slowNodes();
         return LeaderRanks.of(

@@ -7,6 +7,7 @@ import dev.handover.coordination.StoreRefusedException;
 import dev.handover.event.HaEvent;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.StoreStatus;
+import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.store.CommitNotes;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,6 +1,7 @@
 /**
- * Internal: {@code NodeRuntime}, which has what the groups share, and {@code Replica}, which creates and connects
- * the parts of one group. No release promises this package.
+ * Internal: what the groups of a node share. {@code NodeRuntime} creates the parts, {@code NodeMembership} joins
+ * groups, {@code Peers} takes messages, and {@code NodeShutdown} ends all of it. Other modules attach as a {@code
+ * NodeExtension}. No release promises this package.
  */
 @NullMarked
 package dev.handover.replication.internal.node;

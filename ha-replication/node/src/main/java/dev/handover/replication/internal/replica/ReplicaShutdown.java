@@ -25,7 +25,7 @@ public final class ReplicaShutdown {
         void flush();
     }
 
-    private static final Logger LOG = Loggers.of("dev.handover.replication.internal.node.Replica");
+    private static final Logger LOG = Loggers.of("dev.handover.replication.internal.replica.Replica");
 
     /**
      * Maximal time that an end waits until the last commit of the last in-sync copy is recorded in the configuration

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
  * loop, except for {@link #send}.
  */
 public final class ReplySender {
-    private static final Logger LOG = Loggers.of("dev.handover.replication.internal.node.Replica");
+    private static final Logger LOG = Loggers.of("dev.handover.replication.internal.replica.Replica");
     private static final int MAX_BYTES = 512 * 1024;
     private static final int OVERHEAD = 32;
 

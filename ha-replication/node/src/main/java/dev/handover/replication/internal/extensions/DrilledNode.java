@@ -1,4 +1,4 @@
-package dev.handover.replication;
+package dev.handover.replication.internal.extensions;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -10,6 +10,10 @@ import dev.handover.coordination.VoterStatus;
 import dev.handover.event.HaEvent;
 import dev.handover.internal.Environment;
 import dev.handover.internal.ManagedThread;
+import dev.handover.replication.Consistency;
+import dev.handover.replication.GroupStatus;
+import dev.handover.replication.HaNode;
+import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.internal.node.NodeRuntime;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package dev.handover.replication.internal.node;
+package dev.handover.replication.internal.replica;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;

@@ -1,4 +1,4 @@
-package dev.handover.replication.internal.node;
+package dev.handover.replication.internal.extensions;
 
 import dev.handover.GroupId;
 import dev.handover.archive.ArchiveSettings;
@@ -6,7 +6,9 @@ import dev.handover.archive.ArchiveStatus;
 import dev.handover.archive.Archiver;
 import dev.handover.archive.NewestEntries;
 import dev.handover.replication.internal.context.GroupExtension;
-import dev.handover.replication.internal.replica.ArchivedReplica;
+import dev.handover.replication.internal.node.NodeExtension;
+import dev.handover.replication.internal.node.NodeRuntime;
+import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.values.SharedResources;
 import dev.handover.replication.protocol.LogEntry;
 import java.nio.file.Path;

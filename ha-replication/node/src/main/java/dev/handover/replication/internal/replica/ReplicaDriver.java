@@ -1,11 +1,8 @@
-package dev.handover.replication.internal.node;
+package dev.handover.replication.internal.replica;
 
 import dev.handover.NodeId;
 import dev.handover.Role;
 import dev.handover.event.HaEvent;
-import dev.handover.replication.internal.replica.EffectExecutor;
-import dev.handover.replication.internal.replica.ReplicaShutdown;
-import dev.handover.replication.internal.replica.StopSequence;
 import dev.handover.replication.internal.requests.CoreSteps;
 import dev.handover.replication.internal.requests.DiskRoom;
 import dev.handover.replication.internal.requests.ReplySender;

@@ -1,4 +1,4 @@
-package dev.handover.replication;
+package dev.handover.replication.internal.extensions;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -7,12 +7,12 @@ import dev.handover.continuity.DrillOptions;
 import dev.handover.continuity.EvidenceKey;
 import dev.handover.continuity.EvidenceScope;
 import dev.handover.continuity.FailoverRecorder;
+import dev.handover.replication.Consistency;
+import dev.handover.replication.HaNode;
 import dev.handover.replication.internal.context.GroupExtension;
-import dev.handover.replication.internal.node.DrillRequests;
 import dev.handover.replication.internal.node.NodeExtension;
 import dev.handover.replication.internal.node.NodeRuntime;
-import dev.handover.replication.internal.node.ProfiledNode;
-import dev.handover.replication.internal.node.Replica;
+import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.values.NodeOptions;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message;
@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Attaches the records of continuity to a node, with its drills and its profile. Any thread. */
-final class ContinuityExtension implements NodeExtension {
+public final class ContinuityExtension implements NodeExtension {
     private final NodeRuntime node;
     private final Path directory;
     private final FailoverRecorder recorder;
@@ -35,7 +35,7 @@ final class ContinuityExtension implements NodeExtension {
      * @param directory the node's data directory
      * @param key signs the records; null for none
      */
-    ContinuityExtension(NodeRuntime node, Path directory, @Nullable EvidenceKey key) {
+    public ContinuityExtension(NodeRuntime node, Path directory, @Nullable EvidenceKey key) {
         this.node = node;
         this.directory = directory;
         NodeOptions options = node.options();
@@ -54,7 +54,7 @@ final class ContinuityExtension implements NodeExtension {
         return replica == null ? "" : replica.appliedState().release();
     }
 
-    Continuity continuity() {
+    public Continuity continuity() {
         return recorder.continuity();
     }
 
@@ -75,7 +75,7 @@ final class ContinuityExtension implements NodeExtension {
      * @param exit replaces the end of the process in a drill
      * @param reserveBytes disk space that the logs leave free
      */
-    void observe(HaNode started, DrillOptions drills, @Nullable Runnable exit, long reserveBytes) {
+    public void observe(HaNode started, DrillOptions drills, @Nullable Runnable exit, long reserveBytes) {
         recorder.readsWith(group -> readThroughLeader(started, group));
         recorder.dependsOn(new NodeDependencies(started, node));
         DrilledNode drilled = new DrilledNode(started, node, drills.settle(), exit);

@@ -1,4 +1,4 @@
-package dev.handover.replication.internal.node;
+package dev.handover.replication.internal.extensions;
 
 import dev.handover.GroupId;
 import dev.handover.continuity.Continuity;
@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Answers the requests of operators' tools about drills. */
-public final class DrillRequests {
+final class DrillRequests {
     private DrillRequests() {}
 
     /**
@@ -22,7 +22,7 @@ public final class DrillRequests {
      *     stop}, {@code allow} or {@code acknowledge}; {@code kind}, {@code by} and {@code note} follow where they are
      *     needed
      */
-    public static CompletableFuture<Map<String, Object>> done(Continuity continuity, GroupId group, String argument) {
+    static CompletableFuture<Map<String, Object>> done(Continuity continuity, GroupId group, String argument) {
         Map<String, String> asked = new LinkedHashMap<>();
         argument.lines().forEach(line -> {
             int equal = line.indexOf('=');

@@ -1,4 +1,4 @@
-package dev.handover.replication.internal.replica;
+package dev.handover.replication.internal.extensions;
 
 import dev.handover.Configuration;
 import dev.handover.GroupId;
@@ -7,6 +7,7 @@ import dev.handover.ReplicaId;
 import dev.handover.archive.ArchiveSource;
 import dev.handover.archive.NewestEntries;
 import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.internal.replica.CommittedEntries;
 import dev.handover.replication.internal.values.OtherSite;
 import dev.handover.replication.internal.values.Standing;
 import dev.handover.replication.protocol.LogEntry;
@@ -18,15 +19,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the archive access to a replica. Any thread except those of the node. */
-public final class ArchivedReplica implements ArchiveSource {
+final class ArchivedReplica implements ArchiveSource {
 
     private final ReplicaContext replica;
     private final NewestEntries newest;
     private final LongSupplier commitIndex;
     private final LongSupplier lastIndex;
 
-    public ArchivedReplica(
-            ReplicaContext replica, NewestEntries newest, LongSupplier commitIndex, LongSupplier lastIndex) {
+    ArchivedReplica(ReplicaContext replica, NewestEntries newest, LongSupplier commitIndex, LongSupplier lastIndex) {
         this.replica = replica;
         this.newest = newest;
         this.commitIndex = commitIndex;

@@ -1,8 +1,7 @@
-package dev.handover.replication.internal.node;
+package dev.handover.replication.internal.replica;
 
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
-import dev.handover.replication.internal.replica.CommittedEntries;
 import dev.handover.replication.internal.requests.CoreSteps;
 import dev.handover.replication.internal.site.ReplicaSiteHost;
 import dev.handover.replication.protocol.LogEntry;

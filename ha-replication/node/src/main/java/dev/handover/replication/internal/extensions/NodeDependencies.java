@@ -1,4 +1,4 @@
-package dev.handover.replication;
+package dev.handover.replication.internal.extensions;
 
 import dev.handover.GroupId;
 import dev.handover.Redundancy;
@@ -7,6 +7,10 @@ import dev.handover.continuity.Dependency;
 import dev.handover.continuity.Dependency.Kind;
 import dev.handover.continuity.Dependency.State;
 import dev.handover.coordination.VoterStatus;
+import dev.handover.replication.GroupStatus;
+import dev.handover.replication.HaNode;
+import dev.handover.replication.SiteStatus;
+import dev.handover.replication.StoreStatus;
 import dev.handover.replication.internal.node.NodeRuntime;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.handover.replication.internal.node;
+package dev.handover.replication.internal.replica;
 
 import dev.handover.HandoverException;
 import dev.handover.replication.internal.calls.Admission;

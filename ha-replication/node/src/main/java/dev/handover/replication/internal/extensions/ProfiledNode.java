@@ -1,4 +1,4 @@
-package dev.handover.replication.internal.node;
+package dev.handover.replication.internal.extensions;
 
 import dev.handover.Configuration;
 import dev.handover.Expiring;
@@ -10,6 +10,8 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.SiteStatus;
+import dev.handover.replication.internal.node.NodeRuntime;
+import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.site.ReplicaSite;
 import dev.handover.replication.internal.values.OtherSite;
 import dev.handover.replication.internal.values.Standing;
@@ -29,13 +31,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the profile and the risks access to the state of a node. Any thread. */
-public final class ProfiledNode implements ProfileHost {
+final class ProfiledNode implements ProfileHost {
     private final NodeRuntime node;
     private final Function<GroupId, Optional<ArchiveStatus>> archives;
     private final Setup setup;
 
     /** Describes a node whose transport has started. */
-    public ProfiledNode(
+    ProfiledNode(
             NodeRuntime node, Function<GroupId, Optional<ArchiveStatus>> archives, Path directory, long reserveBytes) {
         this.node = node;
         this.archives = archives;

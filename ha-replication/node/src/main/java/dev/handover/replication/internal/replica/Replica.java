@@ -1,4 +1,4 @@
-package dev.handover.replication.internal.node;
+package dev.handover.replication.internal.replica;
 
 import dev.handover.GroupId;
 import dev.handover.HandoverException;
@@ -15,8 +15,6 @@ import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.context.SnapshotBoard;
 import dev.handover.replication.internal.disk.LogWrites;
 import dev.handover.replication.internal.history.SitePeers;
-import dev.handover.replication.internal.replica.ReplicaShutdown;
-import dev.handover.replication.internal.replica.StopSequence;
 import dev.handover.replication.internal.requests.CoreSteps;
 import dev.handover.replication.internal.requests.Refusals;
 import dev.handover.replication.internal.site.ReplicaSite;
