@@ -1,12 +1,34 @@
 package dev.handover.replication;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
 import dev.handover.HouseRules;
 import org.junit.jupiter.api.Test;
 
 /** The rules of the architecture, checked on all modules of the replicated log together. */
 class AllModulesTest {
+    /** The node, its settings, and the classes that attach other modules to it. */
+    private static final String MAY_KNOW_EXTENSIONS = "dev\\.handover\\.replication\\."
+            + "(HaNode|NodeSettings|internal\\.values\\.NodeOptions|internal\\.extensions\\.\\w+)(\\$.*)?";
+
+    private final JavaClasses classes = HouseRules.productionClasses();
+
     @Test
     void shouldKeepTheRulesOfTheArchitecture() {
-        HouseRules.check(HouseRules.productionClasses());
+        HouseRules.check(classes);
+    }
+
+    @Test
+    void shouldReachTheArchiveAndContinuityOnlyThroughExtensions() {
+        noClasses()
+                .that()
+                .resideInAPackage("dev.handover.replication..")
+                .and()
+                .haveNameNotMatching(MAY_KNOW_EXTENSIONS)
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("dev.handover.archive..", "dev.handover.continuity..")
+                .check(classes);
     }
 }
