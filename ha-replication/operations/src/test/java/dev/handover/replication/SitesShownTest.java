@@ -101,6 +101,7 @@ class SitesShownTest {
             assertThat(gauge(home, "handover.archive.age")).isNaN();
             assertThat(item(home, "archives").level()).isEqualTo(OpsLevel.OK);
             Await.until("no rehearsal is missed", () -> !missesRehearsal(home));
+            sites.awaitState(sites.home, State.FOLLOWS); // the status may be 100 ms old
             Await.until("the copy is current", () -> item(home, "two sites").level() == OpsLevel.OK);
 
             sites.cutLink();
