@@ -10,6 +10,7 @@ import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.ReplicaId;
+import dev.handover.Tier;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.protocol.LogEntry;
@@ -20,6 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -259,6 +261,7 @@ class SlowReplicaTest {
 
     /** R24: alone it is faster than any follower, so that one would not come back for as long as the load lasts. */
     @Test
+    @Tag(Tier.SYSTEM) // needs a second of processor time
     void shouldGoSlowlyEnoughForTheOnlyOtherCopyToComeBack() throws Exception {
         int size = 18_000; // so that a message of a mebibyte passes in a fraction of the time-out
         cluster.settings = builder -> builder.transferWhenSlow(false);
