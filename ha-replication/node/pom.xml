@@ -15,7 +15,7 @@
 
   <properties>
     <handover.module>dev.handover.replication</handover.module>
-    <handover.test.jvms>5</handover.test.jvms>
+    <handover.test.jvms>1</handover.test.jvms>
   </properties>
 
   <dependencies>
@@ -102,7 +102,7 @@
                 <exclude>dev/handover/replication/CheckedOutbox*</exclude>
                 <exclude>dev/handover/replication/InMemory*</exclude>
                 <exclude>dev/handover/replication/TestNodes*</exclude>
-                <exclude>dev/handover/testkit/**</exclude>
+                <exclude>%regex[dev.handover.testkit.(?!SimulatedClusters).*]</exclude>
               </excludes>
             </configuration>
           </execution>

@@ -1,7 +1,6 @@
 package dev.handover.replication;
 
-import static dev.handover.replication.InSimulation.awaitAll;
-import static dev.handover.replication.InSimulation.inThread;
+import static dev.handover.replication.InSimulation.joinAll;
 import static dev.handover.replication.InSimulation.newFuture;
 import static dev.handover.replication.InSimulation.now;
 import static dev.handover.replication.InSimulation.parkUntilInterrupted;
@@ -12,6 +11,7 @@ import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import dev.handover.TestThread;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.DrillKind;
 import dev.handover.continuity.DrillOptions;
@@ -70,8 +70,8 @@ class DrilledGroupTest {
         cluster.startInSync("a", "b", "c");
         AtomicLong answers = new AtomicLong();
         AtomicBoolean over = new AtomicBoolean();
-        List<CompletableFuture<Void>> callers = cluster.running.values().stream()
-                .map(running -> inThread("caller", () -> {
+        List<TestThread<Void>> callers = cluster.running.values().stream()
+                .map(running -> TestThread.run(() -> {
                     while (!over.get()) {
                         running.log().submit(bytes("x")).get(20, TimeUnit.SECONDS);
                         running.log().query(bytes("")).get(20, TimeUnit.SECONDS);
@@ -90,7 +90,7 @@ class DrilledGroupTest {
         } finally {
             over.set(true);
         }
-        awaitAll(callers); // fails if a request has failed
+        joinAll(callers); // fails if a request has failed
         assertThat(answers).hasPositiveValue();
         HaNode node = leader().node();
         assertThat(proof(node, Failure.HAND_OVER).drill()).isTrue();

@@ -2,6 +2,7 @@ package dev.handover.replication;
 
 import dev.handover.Await;
 import dev.handover.TestEnvironment;
+import dev.handover.TestThread;
 import dev.handover.internal.Environment;
 import dev.handover.testkit.internal.SimulatedProcess;
 import java.time.Duration;
@@ -12,17 +13,12 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 
-/** What a {@link Simulated} test uses instead of the clocks, futures and threads of the JDK. */
+/** What a {@link Simulated} test uses instead of the clocks, futures and executors of the JDK. */
 public final class InSimulation {
 
     private static final Duration MOMENT = Duration.ofNanos(100_000);
 
     private InSimulation() {}
-
-    /** The work of a thread. */
-    public interface Work {
-        void run() throws Exception;
-    }
 
     public static long nanoTime() {
         return TestEnvironment.current().nanoTime();
@@ -64,25 +60,15 @@ public final class InSimulation {
         }
     }
 
+    /** Waits for the end of all threads, and fails with what one of them has thrown. */
+    public static void joinAll(Collection<TestThread<Void>> threads) throws Exception {
+        awaitAll(threads.stream().map(TestThread::result).toList());
+    }
+
     /** Waits for the next element of the queue, and removes it. */
     public static <T> T next(Queue<T> queue) {
         Await.until("the next element", () -> !queue.isEmpty());
         return queue.remove();
-    }
-
-    /** Starts a thread. The future has its end, or what it has thrown. */
-    public static CompletableFuture<Void> inThread(String name, Work work) {
-        CompletableFuture<Void> end = newFuture();
-        Runnable task = () -> {
-            try {
-                work.run();
-                end.complete(null);
-            } catch (Exception | AssertionError e) {
-                end.completeExceptionally(e);
-            }
-        };
-        TestEnvironment.current().newThread(name, task).start();
-        return end;
     }
 
     /** Creates an executor with one thread of this name. */

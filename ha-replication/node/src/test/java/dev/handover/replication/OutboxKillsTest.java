@@ -7,15 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.HandoverException;
 import dev.handover.Repetitions;
-import dev.handover.Tier;
+import dev.handover.TestThread;
 import dev.handover.testkit.InMemoryCluster;
+import dev.handover.testkit.SimulatedClusters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
  * Messages while leaders are killed: none is lost, and none comes before an earlier one. The property {@code
  * handover.kills} sets the number of kills.
  */
+@Simulated
 @Tag(Repetitions.TAG)
 @Timeout(3600)
 class OutboxKillsTest {
@@ -66,16 +66,13 @@ class OutboxKillsTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldDeliverEveryMessageInItsOrderWhileLeadersAreKilled() throws Exception {
-        try (InMemoryCluster<MailMachine> cluster = InMemoryCluster.start(
+        try (InMemoryCluster<MailMachine> cluster = SimulatedClusters.start(
                 3, this::machine, builder -> builder.snapshotBytes(64 << 10).snapshotMarginBytes(0))) {
-            List<Future<?>> writers = new ArrayList<>();
+            List<TestThread<Void>> writers = new ArrayList<>();
             for (int i = 0; i < WRITERS; i++) { // node-3 is never killed, so that its callers go on
                 String name = (char) ('a' + i) + "-";
-                FutureTask<?> writer = new FutureTask<>(() -> write(cluster.log("node-3"), name), null);
-                new Thread(writer).start();
-                writers.add(writer);
+                writers.add(TestThread.run(() -> write(cluster.log("node-3"), name)));
             }
             for (int i = 0; i < KILLS; i++) {
                 int before = recipient.size();
@@ -87,7 +84,7 @@ class OutboxKillsTest {
                 cluster.awaitInSync();
             }
             ended.set(true);
-            for (Future<?> writer : writers) {
+            for (TestThread<Void> writer : writers) {
                 writer.get();
             }
             long commands = cluster.read("node-3", MailMachine::commands);

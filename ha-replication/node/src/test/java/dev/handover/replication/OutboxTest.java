@@ -1,5 +1,6 @@
 package dev.handover.replication;
 
+import static dev.handover.replication.InSimulation.next;
 import static dev.handover.replication.MailMachine.bytes;
 import static dev.handover.replication.MailMachine.text;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -9,28 +10,30 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.CommandRejectedException;
 import dev.handover.Registration;
+import dev.handover.TestThread;
 import dev.handover.replication.Outbox.Message;
 import dev.handover.testkit.InMemoryCluster;
+import dev.handover.testkit.SimulatedClusters;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What the outbox of a state machine delivers, and when. */
+@Simulated
 @Timeout(120)
 class OutboxTest {
     private final Recipient recipient = new Recipient();
 
     private static InMemoryCluster<MailMachine> start(Outbox.Sender sender) {
-        return InMemoryCluster.start(3, () -> {
+        return SimulatedClusters.start(3, () -> {
             MailMachine machine = new MailMachine();
             machine.outbox().deliver(sender);
             return machine;
@@ -86,22 +89,22 @@ class OutboxTest {
 
     @Test
     void shouldDeliverTheSameIdsAgainAfterAFailover() throws Exception {
-        BlockingQueue<Message> calls = new LinkedBlockingQueue<>();
-        CountDownLatch killed = new CountDownLatch(1);
+        Queue<Message> calls = new ArrayDeque<>();
+        Latch killed = new Latch();
         try (InMemoryCluster<MailMachine> cluster = start(messages -> {
             calls.addAll(messages);
             killed.await(); // the first leader never returns, and is interrupted
         })) {
             submit(cluster, "first");
-            Message before = calls.poll(30, SECONDS);
+            Message before = next(calls);
             cluster.killLeader();
-            Message after = calls.poll(30, SECONDS);
+            Message after = next(calls);
             assertThat(after.id()).isEqualTo(before.id());
             assertThat(after.timestampMillis()).isEqualTo(before.timestampMillis());
             assertThat(text(after.payload())).isEqualTo("first");
-            killed.countDown();
+            killed.open();
             submit(cluster, "second");
-            assertThat(calls.poll(30, SECONDS).id()).isGreaterThan(after.id());
+            assertThat(next(calls).id()).isGreaterThan(after.id());
             awaitEmpty(cluster);
             assertThat(calls).isEmpty();
         }
@@ -110,20 +113,19 @@ class OutboxTest {
     @Test
     void shouldDeliverNothingTwiceWhenTheLeaderStopsInOrder() throws Exception {
         List<String> all = Collections.synchronizedList(new ArrayList<>());
-        CountDownLatch begun = new CountDownLatch(1);
-        CountDownLatch stopping = new CountDownLatch(1);
+        Latch begun = new Latch();
+        Latch stopping = new Latch();
         try (InMemoryCluster<MailMachine> cluster = start(messages -> {
             messages.forEach(message -> all.add(text(message.payload())));
-            begun.countDown();
+            begun.open();
             stopping.await();
         })) {
             submit(cluster, "a b c d e");
             begun.await();
-            Thread stop = new Thread(() -> cluster.stop(cluster.leader()));
-            stop.start();
+            TestThread<Void> stop = TestThread.run(() -> cluster.stop(cluster.leader()));
             Await.until("it is stopping", () -> cluster.nodes().size() == 2);
-            stopping.countDown();
-            stop.join();
+            stopping.open();
+            stop.get();
             awaitEmpty(cluster);
             assertThat(all).containsExactly("a", "b", "c", "d", "e");
         }
@@ -141,7 +143,7 @@ class OutboxTest {
             }
         })) {
             int submitted = 0;
-            while (failed.get() < 0) { // calls grow as soon as the machine has a quiet moment
+            while (failed.get() < 0) { // calls grow while they succeed
                 submit(cluster, "a b c d e f g h");
                 submitted += 8;
             }
@@ -155,13 +157,13 @@ class OutboxTest {
 
     @Test
     void shouldInterruptTheSenderOfALeaderThatWasReplaced() throws Exception {
-        BlockingQueue<String> events = new LinkedBlockingQueue<>();
+        Queue<String> events = new ArrayDeque<>();
         AtomicInteger calls = new AtomicInteger();
         try (InMemoryCluster<MailMachine> cluster = start(messages -> {
             if (calls.incrementAndGet() == 1) {
                 events.add("begun");
                 try {
-                    new CountDownLatch(1).await();
+                    new Latch().await();
                 } catch (InterruptedException e) {
                     events.add("interrupted");
                     return; // as if it had delivered everything
@@ -171,22 +173,22 @@ class OutboxTest {
         })) {
             String first = cluster.leader();
             submit(cluster, "x");
-            assertThat(events.poll(30, SECONDS)).isEqualTo("begun");
+            assertThat(next(events)).isEqualTo("begun");
             cluster.isolate(first);
-            assertThat(events.poll(30, SECONDS)).isEqualTo("x");
+            assertThat(next(events)).isEqualTo("x");
             cluster.heal();
-            assertThat(events.poll(30, SECONDS)).isEqualTo("interrupted");
+            assertThat(next(events)).isEqualTo("interrupted");
             cluster.awaitInSync();
             awaitEmpty(cluster);
             cluster.transfer(first);
             submit(cluster, "y");
-            assertThat(events.poll(30, SECONDS)).isEqualTo("y");
+            assertThat(next(events)).isEqualTo("y");
         }
     }
 
     @Test
     void shouldKeepMessagesInSnapshotsAndDeliverThemWhenThereIsASender() throws Exception {
-        try (InMemoryCluster<MailMachine> cluster = InMemoryCluster.start(1, MailMachine::new)) {
+        try (InMemoryCluster<MailMachine> cluster = SimulatedClusters.start(1, MailMachine::new)) {
             ReplicatedLog log = cluster.log("node-1");
             log.submit(bytes("in the snapshot")).get(30, SECONDS);
             log.snapshot().get(30, SECONDS);
@@ -195,7 +197,8 @@ class OutboxTest {
             Outbox.Backlog before = cluster.stateMachine("node-1").outbox().backlog();
             assertThat(before.messages()).isEqualTo(5);
             assertThat(before.bytes()).isEqualTo(5 * 64 + "inthesnapshotafterit".length());
-            assertThat(before.age()).isBetween(Duration.ofMinutes(7), Duration.ofMinutes(9));
+            assertThat(before.age())
+                    .isBetween(Duration.ofMinutes(7), Duration.ofMinutes(7).plusSeconds(1));
 
             cluster.kill("node-1");
             cluster.restart("node-1");
@@ -218,7 +221,7 @@ class OutboxTest {
         int words = 60;
         String megabyte = "m".repeat((1 << 20) - 64);
         try (InMemoryCluster<MailMachine> cluster =
-                InMemoryCluster.start(1, MailMachine::new, builder -> builder.maxCommandBytes(2 << 20))) {
+                SimulatedClusters.start(1, MailMachine::new, builder -> builder.maxCommandBytes(2 << 20))) {
             ReplicatedLog log = cluster.log("node-1");
             for (int i = 0; i < 64; i++) {
                 log.submit(bytes(megabyte)).get(30, SECONDS);

@@ -1,7 +1,6 @@
 package dev.handover.replication;
 
-import static dev.handover.replication.InSimulation.awaitAll;
-import static dev.handover.replication.InSimulation.inThread;
+import static dev.handover.replication.InSimulation.joinAll;
 import static dev.handover.replication.InSimulation.nanoTime;
 import static dev.handover.replication.InSimulation.sleep;
 import static dev.handover.replication.TestCluster.GROUP;
@@ -13,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.StaleReadException;
+import dev.handover.TestThread;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.history.Linearizability;
 import dev.handover.replication.history.Operation;
@@ -140,13 +140,13 @@ class ReadsTest {
         List<Running> nodes = cluster.startInSync("a", "b", "c");
         ConcurrentLinkedQueue<Operation<Asked, Long>> history = new ConcurrentLinkedQueue<>();
         AtomicLong values = new AtomicLong();
-        List<CompletableFuture<Void>> clients = new ArrayList<>();
+        List<TestThread<Void>> clients = new ArrayList<>();
         AtomicBoolean over = new AtomicBoolean();
         for (int c = 0; c < 6; c++) {
             Running node = nodes.get(c % 3);
             boolean writes = c < 2;
             String name = "client" + c;
-            clients.add(inThread(name, () -> {
+            clients.add(TestThread.run(() -> {
                 while (!over.get()) {
                     history.add(one(name, node, writes ? new Write(values.incrementAndGet()) : null));
                 }
@@ -159,7 +159,7 @@ class ReadsTest {
             leading.log().handOver().handle((result, refusal) -> true).get(10, TimeUnit.SECONDS);
         }
         over.set(true);
-        awaitAll(clients);
+        joinAll(clients);
         assertThat(history.size()).isGreaterThan(100);
         assertThat(Linearizability.check(REGISTER, asked -> "x", List.copyOf(history)))
                 .isInstanceOf(Verdict.Linearizable.class);
@@ -289,7 +289,7 @@ class ReadsTest {
         Duration bound = Duration.ofMillis(100);
         ConcurrentLinkedQueue<long[]> answered = new ConcurrentLinkedQueue<>();
         long until = nanoTime() + TimeUnit.SECONDS.toNanos(3);
-        CompletableFuture<Void> writer = inThread("writer", () -> {
+        TestThread<Void> writer = TestThread.run(() -> {
             for (long i = 1; nanoTime() < until; i++) {
                 nodes.get(0).log().submit(bytes("c" + i)).join();
                 answered.add(new long[] {nanoTime(), i});
@@ -308,7 +308,7 @@ class ReadsTest {
             reads++;
             sleep(Duration.ofMillis(1));
         }
-        writer.join();
+        writer.get();
         assertThat(reads).isPositive();
     }
 

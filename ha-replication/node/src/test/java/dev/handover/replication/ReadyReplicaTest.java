@@ -1,6 +1,5 @@
 package dev.handover.replication;
 
-import static dev.handover.replication.InSimulation.inThread;
 import static dev.handover.replication.InSimulation.sleep;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
@@ -11,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Role;
+import dev.handover.TestThread;
 import dev.handover.replication.TestCluster.Running;
 import java.io.IOException;
 import java.io.InputStream;
@@ -170,11 +170,11 @@ class ReadyReplicaTest {
         for (String id : List.of("b", "a", "b")) {
             Running other = cluster.running.get(id.equals("a") ? "b" : "a");
             over.set(false);
-            CompletableFuture<Void> caller = inThread("caller", () -> call(other, over, failures));
+            TestThread<Void> caller = TestThread.run(() -> call(other, over, failures));
             cluster.running.remove(id).node().close();
             cluster.start(id).log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
             over.set(true);
-            Await.get(caller);
+            caller.get();
             assertThat(failures).as("while %s was restarted", id).isEmpty();
         }
     }

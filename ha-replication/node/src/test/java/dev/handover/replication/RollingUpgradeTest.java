@@ -1,6 +1,5 @@
 package dev.handover.replication;
 
-import static dev.handover.replication.InSimulation.inThread;
 import static dev.handover.replication.InSimulation.sleep;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
@@ -9,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.Configuration;
+import dev.handover.TestThread;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.protocol.FeatureLevels;
@@ -51,7 +51,7 @@ class RollingUpgradeTest {
         release(FeatureLevels.NEWEST);
         AtomicBoolean enough = new AtomicBoolean();
         List<CompletableFuture<byte[]>> answers = new ArrayList<>();
-        CompletableFuture<Void> writer = inThread("writer", () -> {
+        TestThread<Void> writer = TestThread.run(() -> {
             while (!enough.get()) {
                 answers.add(cluster.running.get("c").log().submit(bytes("c" + answers.size())));
                 answers.get(answers.size() - 1).exceptionally(e -> null).join();
@@ -66,7 +66,7 @@ class RollingUpgradeTest {
             }
         } finally {
             enough.set(true);
-            Await.get(writer);
+            writer.get();
         }
         assertThat(answers).isNotEmpty();
         for (CompletableFuture<byte[]> answer : answers) {

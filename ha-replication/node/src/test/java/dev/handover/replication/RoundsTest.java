@@ -1,6 +1,5 @@
 package dev.handover.replication;
 
-import static dev.handover.replication.InSimulation.inThread;
 import static dev.handover.replication.InSimulation.sleep;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
@@ -12,6 +11,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.ReplicaFaultedException;
+import dev.handover.TestThread;
 import dev.handover.replication.internal.disk.JournaledLogs;
 import dev.handover.replication.protocol.LogEntry;
 import java.time.Duration;
@@ -154,12 +154,12 @@ class RoundsTest {
     void shouldCloseInTheMiddleOfARound() throws Exception {
         holdARound();
         List<CompletableFuture<byte[]>> answers = submitOneByOne(logs.get(4));
-        CompletableFuture<Void> closer = inThread("closer", node::close);
+        TestThread<Void> closer = TestThread.run(node::close);
         sleep(Duration.ofMillis(1)); // the close begins
         held.forEach(Registration::close);
         for (CompletableFuture<byte[]> answer : answers) {
             answer.get(30, TimeUnit.SECONDS); // an orderly stop answers what was taken
         }
-        assertThat(closer).succeedsWithin(TestCluster.LONG);
+        assertThat(closer.result()).succeedsWithin(TestCluster.LONG);
     }
 }

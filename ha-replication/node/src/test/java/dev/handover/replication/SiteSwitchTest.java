@@ -1,6 +1,5 @@
 package dev.handover.replication;
 
-import static dev.handover.replication.InSimulation.inThread;
 import static dev.handover.replication.InSimulation.sleep;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,13 +10,13 @@ import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
 import dev.handover.Repetitions;
 import dev.handover.TestEnvironment;
+import dev.handover.TestThread;
 import dev.handover.replication.SiteStatus.State;
 import dev.handover.replication.storage.StorageOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -47,8 +46,8 @@ class SiteSwitchTest {
                     .hasMessageContaining("Send it to the other site");
 
             ConcurrentLinkedQueue<String> acknowledged = new ConcurrentLinkedQueue<>(List.of("first"));
-            List<CompletableFuture<Void>> writers = Stream.of("1", "2", "3")
-                    .map(number -> inThread("writer", () -> write(sites, number, acknowledged)))
+            List<TestThread<Void>> writers = Stream.of("1", "2", "3")
+                    .map(number -> TestThread.run(() -> write(sites, number, acknowledged)))
                     .toList();
             try {
                 for (int i = 0; i < Repetitions.of(4, 100); i++) {
@@ -59,8 +58,8 @@ class SiteSwitchTest {
             } finally {
                 writes = false;
             }
-            for (CompletableFuture<Void> writer : writers) {
-                writer.get(30, TimeUnit.SECONDS);
+            for (TestThread<Void> writer : writers) {
+                writer.get();
             }
 
             List<String> history = sites.read("a1");

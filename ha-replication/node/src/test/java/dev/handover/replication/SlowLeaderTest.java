@@ -1,7 +1,6 @@
 package dev.handover.replication;
 
-import static dev.handover.replication.InSimulation.awaitAll;
-import static dev.handover.replication.InSimulation.inThread;
+import static dev.handover.replication.InSimulation.joinAll;
 import static dev.handover.replication.InSimulation.sleep;
 import static dev.handover.replication.TestCluster.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +9,7 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Role;
+import dev.handover.TestThread;
 import dev.handover.continuity.Continuity;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Running;
@@ -18,7 +18,6 @@ import dev.handover.replication.protocol.Message;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -36,13 +35,13 @@ class SlowLeaderTest {
 
     private final TestCluster cluster = new TestCluster();
     private final AtomicInteger reportsOfA = new AtomicInteger();
-    private final List<CompletableFuture<Void>> threads = new ArrayList<>();
+    private final List<TestThread<Void>> threads = new ArrayList<>();
     private volatile boolean over;
 
     @AfterEach
     void close() throws Exception {
         over = true;
-        awaitAll(threads); // fails if a command has failed
+        joinAll(threads); // fails if a command has failed
         cluster.close();
     }
 
@@ -62,7 +61,7 @@ class SlowLeaderTest {
     }
 
     private void repeat(Runnable step) {
-        threads.add(inThread("writer", () -> {
+        threads.add(TestThread.run(() -> {
             while (!over) {
                 step.run();
                 sleep(Duration.ofMillis(5));

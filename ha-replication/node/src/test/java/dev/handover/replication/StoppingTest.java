@@ -1,6 +1,5 @@
 package dev.handover.replication;
 
-import static dev.handover.replication.InSimulation.inThread;
 import static dev.handover.replication.InSimulation.sleep;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
@@ -14,6 +13,7 @@ import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.Role;
+import dev.handover.TestThread;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.TakeOverStep;
 import dev.handover.replication.TestCluster.Running;
@@ -90,11 +90,11 @@ class StoppingTest {
         a.node().prepareClose(LONG);
         Await.until("b is to lead", () -> held.get() != null);
         CompletableFuture<byte[]> owed = a.log().submit(bytes("x"));
-        CompletableFuture<Void> closer = inThread("closer", () -> a.node().close());
+        TestThread<Void> closer = TestThread.run(() -> a.node().close());
         sleep(Duration.ofMillis(1)); // the close begins
         cluster.crash("b");
         held.get().close();
-        assertThat(closer).succeedsWithin(LONG);
+        assertThat(closer.result()).succeedsWithin(LONG);
         assertThat(owed).isDone();
         cluster.running.remove("a");
         assertThat(configuration().inSync()).as("b may lead when it is back").hasSize(2);
@@ -110,7 +110,7 @@ class StoppingTest {
         Registration held = cluster.logs.holdForce(GROUP, B);
         Running b = cluster.start("b");
         Await.until("b follows", () -> !a.log().status().followers().isEmpty());
-        CompletableFuture<Void> closer = inThread("closer", () -> a.node().close());
+        TestThread<Void> closer = TestThread.run(() -> a.node().close());
         Await.until("a is being stopped", () -> {
             try {
                 a.log().submit(bytes("refused")).get(10, TimeUnit.SECONDS);
@@ -121,7 +121,7 @@ class StoppingTest {
         });
         assertThat(configuration().inSync()).as("the last copy").hasSize(1);
         held.close();
-        assertThat(closer).succeedsWithin(LONG);
+        assertThat(closer.result()).succeedsWithin(LONG);
         cluster.running.remove("a");
         Await.until("b leads", () -> leads(b));
         assertThat(configuration().leader().node()).isEqualTo(B);
@@ -146,11 +146,10 @@ class StoppingTest {
     void shouldStopAtOnceWhenBothAreStopped() throws Exception {
         cluster.settings = builder -> builder.drainTimeout(Duration.ofSeconds(60));
         List<Running> nodes = cluster.startInSync("a", "b");
-        List<CompletableFuture<Void>> closers = nodes.stream()
-                .map(node -> inThread("closer", node.node()::close))
-                .toList();
-        for (CompletableFuture<Void> closer : closers) {
-            assertThat(closer).succeedsWithin(LONG);
+        List<TestThread<Void>> closers =
+                nodes.stream().map(node -> TestThread.run(node.node()::close)).toList();
+        for (TestThread<Void> closer : closers) {
+            assertThat(closer.result()).succeedsWithin(LONG);
         }
         cluster.running.clear();
         for (String id : List.of("a", "b")) {
@@ -163,15 +162,15 @@ class StoppingTest {
     @Test
     void shouldLetMainWaitForTheEndButNoCallback() throws Exception {
         Running a = cluster.startInSync("a").get(0);
-        CompletableFuture<Void> main = inThread("main", () -> awaitClosed(a));
+        TestThread<Void> main = TestThread.run(() -> awaitClosed(a));
         assertThat(a.log().read(Consistency.LOCAL, () -> awaitClosed(a))) // on the thread of the state machines
                 .failsWithin(LONG)
                 .withThrowableThat()
                 .withRootCauseInstanceOf(IllegalStateException.class)
                 .withMessageContaining("belongs to node a");
-        assertThat(main).isNotDone();
+        assertThat(main.result()).isNotDone();
         a.node().close();
-        assertThat(main).succeedsWithin(LONG);
+        assertThat(main.result()).succeedsWithin(LONG);
     }
 
     private static boolean awaitClosed(Running node) {

@@ -1,6 +1,5 @@
 package dev.handover.replication;
 
-import static dev.handover.replication.InSimulation.inThread;
 import static dev.handover.replication.TestCluster.GROUP;
 import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
@@ -13,6 +12,7 @@ import dev.handover.LastCopyException;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.Role;
+import dev.handover.TestThread;
 import dev.handover.TransferRefusedException;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.TakeOverStep;
@@ -48,7 +48,7 @@ class TransferOfLeadershipTest {
     /** Writers and readers on some nodes; every failure is kept. */
     private static final class Callers implements AutoCloseable {
         private final AtomicBoolean stopped = new AtomicBoolean();
-        private final List<CompletableFuture<Void>> threads = new ArrayList<>();
+        private final List<TestThread<Void>> threads = new ArrayList<>();
         final ConcurrentLinkedQueue<String> acknowledged = new ConcurrentLinkedQueue<>();
         final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
         final AtomicInteger reads = new AtomicInteger();
@@ -63,7 +63,7 @@ class TransferOfLeadershipTest {
         }
 
         private void begin(Runnable work) {
-            threads.add(inThread("caller", work::run));
+            threads.add(TestThread.run(work::run));
         }
 
         private void write(Running node, String name) {
@@ -102,7 +102,7 @@ class TransferOfLeadershipTest {
         @Override
         public void close() {
             stopped.set(true);
-            assertThat(threads).allSatisfy(thread -> assertThat(thread).succeedsWithin(LONG));
+            assertThat(threads).allSatisfy(thread -> assertThat(thread.result()).succeedsWithin(LONG));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.handover.replication.typed;
 
+import static dev.handover.replication.InSimulation.newFuture;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,7 +9,9 @@ import dev.handover.CommandRejectedException;
 import dev.handover.HandoverException;
 import dev.handover.replication.Command;
 import dev.handover.replication.Consistency;
+import dev.handover.replication.Simulated;
 import dev.handover.testkit.InMemoryCluster;
+import dev.handover.testkit.SimulatedClusters;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@Simulated
 @Timeout(120)
 class TypedLogTest {
     record Add(String word) {}
@@ -87,7 +91,7 @@ class TypedLogTest {
         }
     }
 
-    private final InMemoryCluster<Words> cluster = InMemoryCluster.start(2, Words::new);
+    private final InMemoryCluster<Words> cluster = SimulatedClusters.start(2, Words::new);
     private final Words follower = cluster.stateMachine("node-2");
     private final TypedLog<Add, Added> log = TypedLog.of(cluster.log("node-2"), follower);
 
@@ -166,8 +170,7 @@ class TypedLogTest {
 
     @Test
     void shouldRefuseToWaitOnTheThreadThatAnswers() throws Exception {
-        CompletableFuture<Integer> attached =
-                new CompletableFuture<>(); // or the stage would run on this thread, where it may wait
+        CompletableFuture<Integer> attached = newFuture(); // or the stage would run on this thread, where it may wait
         log.read(Consistency.LOCAL, attached::join);
         CompletableFuture<Added> waiting = log.submit(new Add("one"))
                 .thenApply(first -> log.submit(new Add("two")).join());
