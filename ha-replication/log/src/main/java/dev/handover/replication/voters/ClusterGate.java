@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>V15 Adoption:</b> A node without a store takes the one that most voters of its setting have, or that of a
  *       voter which has admitted it as a voter. Of the voters of the setting, only processes at their
  *       addresses count
- *   <li><b>V16 Orphans:</b> No store is founded while a connected node has a history without its voters. A node that
- *       does not vote stops its groups if most of its voters have another history
+ *   <li><b>V16 Orphans:</b> No store is founded after a node with a history but without its voters was connected,
+ *       until that node returns without the history. A node that does not vote
+ *       stops its groups if most of its voters have another history
  *   <li><b>V17 Rivals:</b> If the list of voters has only a minority of the setting, the other nodes of the setting may
  *       have a store of their own. The node uses its store when each of them has that store, has none, or does not run
  * </ul>
@@ -81,6 +83,9 @@ final class ClusterGate {
         NEW_STORE
     }
 
+    /** One is enough to prevent a founding; the others are only named. */
+    private static final int MOST_DEPARTED_ORPHANS = 64;
+
     private final NodeId self;
     private final Voters setting;
     private final List<NodeId> voters;
@@ -95,6 +100,9 @@ final class ClusterGate {
     private final Set<NodeId> foreign = new HashSet<>();
     /** Voters of the setting under whose id a process from another address has connected last. */
     private final Set<NodeId> impostors = new HashSet<>();
+
+    /** Nodes that prevented a founding when their connections ended. Their history is still on their disks. */
+    private final Set<NodeId> departedOrphans = new HashSet<>();
 
     private volatile boolean usable;
     private boolean open;
@@ -156,6 +164,7 @@ final class ClusterGate {
      * @param hasHistory whether the peer's greeting names a history. It counts until the peer introduces itself
      */
     synchronized void connected(NodeId peer, boolean hasHistory) {
+        rememberOrphan(peer);
         revoke(peer, contacts.put(peer, new Contact(hasHistory)));
         absent.remove(peer);
         if (open) {
@@ -165,8 +174,18 @@ final class ClusterGate {
     }
 
     synchronized void disconnected(NodeId peer) {
+        rememberOrphan(peer);
         revoke(peer, contacts.remove(peer));
         look();
+    }
+
+    /** V16. With a new store, the operator has stopped the node so that the founding can proceed. */
+    private void rememberOrphan(NodeId peer) {
+        if (start != Start.NEW_STORE
+                && departedOrphans.size() < MOST_DEPARTED_ORPHANS
+                && orphans().contains(peer)) {
+            departedOrphans.add(peer);
+        }
     }
 
     /** Notes that no process listens at the address of this node. */
@@ -212,6 +231,7 @@ final class ClusterGate {
         if (introduced != null) {
             contact.store = introduced.store() == null ? contact.store : introduced.store();
             contact.orphan = introduced.orphan();
+            departedOrphans.remove(from);
         } else {
             contact.keep(message);
         }
@@ -437,16 +457,19 @@ final class ClusterGate {
         return contact == null ? absent.contains(voter) : contact.admitted && contact.introduced;
     }
 
-    /** V16: returns the connected nodes whose history a new store would lack. */
+    /** V16: returns the nodes whose history a new store would lack. */
     private List<NodeId> orphans() {
         if (own.store != null) {
             return List.of();
         }
-        return contacts.entrySet().stream()
+        Stream<NodeId> connected = contacts.entrySet().stream()
                 .filter(one -> one.getValue().orphan)
                 .filter(one -> one.getValue().store != null || start != Start.NEW_STORE)
                 .map(Map.Entry::getKey)
-                .filter(peer -> !voters.contains(peer)) // a voter reports its own data (V9)
+                .filter(peer -> !voters.contains(peer)); // a voter reports its own data (V9)
+        return Stream.concat(connected, departedOrphans.stream())
+                .distinct()
+                .sorted()
                 .toList();
     }
 

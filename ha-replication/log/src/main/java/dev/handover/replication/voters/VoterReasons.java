@@ -39,7 +39,7 @@ final class VoterReasons {
      * @param heard what the connected voters have reported, including this one
      * @param list the voters that decide; null if unknown
      * @param setting the voters in the setting of this node; empty for a tool, whose list says nothing about nodes
-     * @param orphans the connected nodes that prevent a founding
+     * @param orphans the nodes that prevent a founding
      */
     static String ofSilent(
             NodeId voter,
@@ -66,7 +66,8 @@ final class VoterReasons {
         }
         if (!orphans.isEmpty()) {
             return "has no voter's file. New voters are not founded, because the nodes " + orphans
-                    + " have the history of earlier ones: put the directories _voter back, or see " + LOST_FOR_GOOD;
+                    + " have the history of earlier ones: put the directories _voter back, or see " + LOST_FOR_GOOD
+                    + ". To begin without that history, stop these nodes, and then restart the voters";
         }
         return here.fresh()
                 ? FOUNDING

@@ -135,9 +135,24 @@ class ClusterSimulationTest {
             assertThat(order.get(0).findings.orphans()).containsExactly(d.id);
 
             d.stop();
+            if (start == EMPTY) {
+                world.run(4000);
+                assertThat(voters).allSatisfy(host -> assertThat(host.list()).isNull());
+                giveUpHistory(world, d, voters);
+            }
             offer(world, voters, "new");
             assertThat(voters).allSatisfy(host -> assertThat(host.seen).containsExactly("new"));
         });
+    }
+
+    /** The node returns empty, or the voters are restarted without it. */
+    private static void giveUpHistory(GateWorld world, Host orphan, List<Host> voters) {
+        if (world.below(2) == 0) {
+            orphan.start(port(orphan), VOTERS, EMPTY);
+        } else {
+            voters.forEach(Host::stop);
+            voters.forEach(host -> host.start(port(host), VOTERS, EMPTY));
+        }
     }
 
     private static List<Host> loseVoters(List<Host> all) {
