@@ -27,6 +27,8 @@ import dev.handover.replication.storage.OfflineLog;
 import dev.handover.replication.storage.SegmentedLog;
 import dev.handover.replication.storage.StorageOptions;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -122,6 +124,49 @@ class ForcedRecoveryTest {
             assertThat(recovery.carryOut(GROUP.value())).isEqualTo(first);
         }
         cluster.start("c").log().submit(bytes("x")).get(20, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void shouldFinishTheRestoreOfABackupThatEndedWhileTheGroupHadNoConfiguration() throws Exception {
+        allAreLostButC();
+        try (ConfigurationStore store = cluster.store.connect()) {
+            long before = store.read(GROUP).get().orElseThrow().configuration().epoch();
+            assertThatThrownBy(() -> restoreC(endingAtItsFirstChange(store))).hasMessage("the process ends");
+            assertThat(store.read(GROUP).get()).isEmpty();
+            assertThat(GroupRemoval.epochOfNewGroup(store, GROUP).get()).isGreaterThan(before);
+            assertThat(GroupRemoval.wasCarriedOut(store, GROUP).get()).isFalse();
+
+            assertThat(restoreC(store).epoch()).isGreaterThan(before);
+        }
+        cluster.start("c").log().submit(bytes("x")).get(20, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void shouldRepeatTheRestoreOfABackupBesideCopiesOfTheOldHistory() throws Exception {
+        allAreLostButC();
+        try (ConfigurationStore store = cluster.store.connect()) {
+            Configuration first = restoreC(store);
+
+            assertThat(restoreC(store, of("a")).epoch()).isGreaterThan(first.epoch());
+        }
+    }
+
+    private Configuration restoreC(ConfigurationStore store, Path... copies) throws Exception {
+        try (ForcedRecovery recovery =
+                ForcedRecovery.planFromBackup(of("c"), store, false, List.of(copies), List.of(), LONG)) {
+            return recovery.carryOut(GROUP.value());
+        }
+    }
+
+    private static ConfigurationStore endingAtItsFirstChange(ConfigurationStore store) {
+        InvocationHandler handler = (proxy, method, arguments) -> {
+            if (method.getName().equals("compareAndSet")) {
+                throw new IllegalStateException("the process ends");
+            }
+            return method.invoke(store, arguments);
+        };
+        Class<?>[] types = {ConfigurationStore.class, Environment.Holder.class};
+        return (ConfigurationStore) Proxy.newProxyInstance(ConfigurationStore.class.getClassLoader(), types, handler);
     }
 
     @Test

@@ -177,7 +177,8 @@ public final class ForcedRecovery implements Closeable {
                         ? RemovalNote.epoch(environment, store, group, timeout)
                         : found.configuration().epoch());
         planned.otherSiteMayHaveLed = storeWasLost && hasGivenWay(log.directory());
-        if (!planned.begun && !planned.done) {
+        boolean isHalfRestored = restored && found == null && wasRemovedForRestore(environment, store, group, timeout);
+        if (!planned.begun && !planned.done && !isHalfRestored) {
             checkConfiguration(found == null ? null : found.configuration(), log, storeWasLost, restored);
         }
         if (!planned.done) {
@@ -189,6 +190,14 @@ public final class ForcedRecovery implements Closeable {
                             + " is the one to recover");
         }
         return planned;
+    }
+
+    private static boolean wasRemovedForRestore(
+            Environment environment, ConfigurationStore store, GroupId group, Duration timeout)
+            throws RecoveryRefusedException {
+        return answer(environment, RemovalNote.read(store, group), timeout, "tell whether the group was removed")
+                .filter(RemovalNote::isForRestore)
+                .isPresent();
     }
 
     /** Returns whether this site has ever set a log aside for the other one. It may be the log that is recovered. */
@@ -213,7 +222,7 @@ public final class ForcedRecovery implements Closeable {
                         other.directory() + " holds the log of group " + other.group() + ", not of " + group());
             }
             knownEpoch = Math.max(knownEpoch, other.highestEpoch());
-            if (other.lineage() == null || begun) {
+            if (other.lineage() == null || begun || isLeftBehind(other)) {
                 return; // it never had a lineage, or the new history has already begun and only has to be completed
             }
             if (!Objects.equals(other.lineage(), log.lineage())) {
@@ -244,6 +253,14 @@ public final class ForcedRecovery implements Closeable {
                         + " of epoch " + log.lastEpoch() + ": recover that one");
             }
         }
+    }
+
+    /** Returns whether an earlier run has begun the present history from this backup, in place of that copy's. */
+    private boolean isLeftBehind(OfflineLog other) {
+        return found != null
+                && isFromThis(found.configuration(), log)
+                && isOfItsLineage(found.configuration(), log)
+                && !isOfItsLineage(found.configuration(), other);
     }
 
     /** Refuses if the group can continue without loss, because this other in-sync copy exists. */
@@ -472,6 +489,8 @@ public final class ForcedRecovery implements Closeable {
                 base == null ? 0 : base.leaseNanos());
         int version = found == null || restored ? ConfigurationStore.NOT_EXISTING : found.version();
         if (found != null && restored) { // boot records can only be removed together with the configuration
+            // If the process ends before the new one is stored, the note keeps the epoch and lets a second run finish.
+            RemovalNote.write(environment, store, group(), next.epoch(), true, timeout);
             GroupRemoval.remove(environment, store, group(), found.version(), timeout);
         }
         return NewHistory.replace(environment, store, group(), version, next, timeout);

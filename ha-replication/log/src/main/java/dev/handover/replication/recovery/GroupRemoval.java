@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -132,7 +131,7 @@ public final class GroupRemoval {
                     "'" + confirmation + "' is not the group's name, " + group + "; nothing was changed");
         }
         // first, so that no group begins without the note
-        RemovalNote.write(environment, store, group, firstEpoch().epoch(), timeout);
+        RemovalNote.write(environment, store, group, firstEpoch().epoch(), false, timeout);
         return remove(
                 environment, store, group, found == null ? ConfigurationStore.NOT_EXISTING : found.version(), timeout);
     }
@@ -143,7 +142,8 @@ public final class GroupRemoval {
      * not answer.
      */
     public static CompletableFuture<Boolean> wasCarriedOut(ConfigurationStore store, GroupId group) {
-        return RemovalNote.read(store, group).thenApply(Optional::isPresent);
+        return RemovalNote.read(store, group)
+                .thenApply(note -> note.isPresent() && !RemovalNote.isForRestore(note.get()));
     }
 
     /**

@@ -21,10 +21,13 @@ import java.util.regex.Pattern;
  * format=1
  * at=2026-12-01T10:15:02Z when it was removed
  * epoch=57789004          first epoch of the next group of this name; earlier releases wrote none
+ * for=restore             only if a backup is to take its place, and no empty group
  * </pre>
  */
 final class RemovalNote {
     private static final Pattern EPOCH = Pattern.compile("(?m)^epoch=([1-9][0-9]{0,17})$");
+
+    private static final String FOR_RESTORE = "for=restore\n";
 
     private RemovalNote() {}
 
@@ -39,6 +42,11 @@ final class RemovalNote {
         } catch (UnsupportedOperationException e) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
+    }
+
+    /** Returns whether the group was only removed for a moment, to restore a backup. */
+    static boolean isForRestore(VersionedRecord note) {
+        return new String(note.content(), StandardCharsets.US_ASCII).contains(FOR_RESTORE);
     }
 
     /** Returns the noted epoch; 0 if there is none. */
@@ -57,7 +65,13 @@ final class RemovalNote {
     }
 
     /** Stores the record, unless the store keeps none. Blocks. */
-    static void write(Environment environment, ConfigurationStore store, GroupId group, long epoch, Duration timeout)
+    static void write(
+            Environment environment,
+            ConfigurationStore store,
+            GroupId group,
+            long epoch,
+            boolean forRestore,
+            Duration timeout)
             throws IOException, RecoveryRefusedException {
         RecordStore records;
         try {
@@ -69,8 +83,9 @@ final class RemovalNote {
                         environment, read(store, group), timeout, "tell whether the group was removed")
                 .map(VersionedRecord::version)
                 .orElse(RecordStore.NOT_EXISTING);
-        byte[] content =
-                ("format=1\nat=" + environment.now() + "\nepoch=" + epoch + "\n").getBytes(StandardCharsets.US_ASCII);
+        byte[] content = ("format=1\nat=" + environment.now() + "\nepoch=" + epoch + "\n"
+                        + (forRestore ? FOR_RESTORE : ""))
+                .getBytes(StandardCharsets.US_ASCII);
         RecordOutcome outcome = ForcedRecovery.answer(
                 environment, records.compareAndSet(name(group), version, content), timeout, "note the removal");
         if (!(outcome instanceof RecordOutcome.Applied)) {
