@@ -435,6 +435,33 @@ class ForcedRecoveryTest {
     }
 
     @Test
+    void shouldRebuildTheOthersFromASnapshotThatIsOlderThanTheRecovery() throws Exception {
+        cluster.machines = TestCluster.SnapshotJournal::new;
+        cluster.settings = builder -> builder.storage(SMALL)
+                .snapshotBytes(1L << 30)
+                .snapshotMarginEntries(0)
+                .snapshotMarginBytes(0);
+        Running c = cluster.startInSync("c").get(0);
+        for (int i = 0; i < 8; i++) {
+            c.log().submit(bytes("x".repeat(400_000))).get(20, TimeUnit.SECONDS);
+            c.log().snapshot().get(20, TimeUnit.SECONDS);
+        }
+        c.node().close();
+        try (ConfigurationStore store = cluster.store.connect()) {
+            restoreC(store);
+        }
+        try (OfflineLog log = OfflineLog.read(of("c"))) {
+            assertThat(log.firstIndex()).isGreaterThan(1);
+        }
+
+        cluster.start("c");
+        Running empty = cluster.start("a");
+
+        empty.log().awaitInSync(LONG).get(30, TimeUnit.SECONDS);
+        assertThat(empty.journal().commands).hasSize(8);
+    }
+
+    @Test
     void shouldRefuseBeforeAnythingIsChangedWhenASnapshotIsAheadOfTheLog() throws Exception {
         InMemoryConfigurationStore others = new InMemoryConfigurationStore(TestEnvironment.current());
         try (ConfigurationStore store = others.connect()) {

@@ -8,6 +8,8 @@ import dev.handover.replication.storage.SnapshotInfo;
 import dev.handover.replication.storage.SnapshotSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.UUID;
 import org.slf4j.Logger;
 
 /**
@@ -60,6 +62,8 @@ public final class SnapshotSender {
     void offer() {
         offeredNanos = replica.environment().nanoTime();
         SnapshotInfo info = source.info();
+        // A forced recovery gives the log another lineage, and leaves the old one in the files of its snapshots.
+        UUID lineage = Objects.requireNonNullElse(replica.lineage(), info.lineage());
         replica.send(
                 to.node(),
                 new Message.SnapshotOffer(
@@ -68,7 +72,7 @@ public final class SnapshotSender {
                         info.position().index(),
                         info.position().epoch(),
                         info.position().timestamp(),
-                        info.lineage(),
+                        lineage,
                         info.featureLevel(),
                         info.createdAtMillis(),
                         info.bytes(),
