@@ -30,7 +30,9 @@ class NodeMutationTest {
     private static final long SEEDS = Long.getLong("nodes.mutation.seeds", 1000);
 
     private static List<NodeMutation> all() {
-        return Stream.of(SharedStateMutations.ALL).flatMap(List::stream).toList();
+        return Stream.of(SharedStateMutations.ALL, OperatorMutations.ALL)
+                .flatMap(List::stream)
+                .toList();
     }
 
     @Test

@@ -15,7 +15,18 @@ final class Procedures {
         }
     }
 
-    static final List<Supplier<Procedure>> ALL = List.of(NoProcedure::new);
+    static final List<Supplier<Procedure>> ALL = List.of(
+            NoProcedure::new,
+            FullRestart::new,
+            RollingRestart::new,
+            BadDisk::new,
+            LostVoters::new,
+            LostCopies::new,
+            ForgottenGroups::new,
+            RefusedStarts::new,
+            NewPlaces::new,
+            Stranger::new,
+            RemovedMember::new);
 
     private Procedures() {}
 

@@ -1,0 +1,89 @@
+package dev.handover.simulation;
+
+import dev.handover.GroupId;
+import dev.handover.simulation.Disturbances.Kind;
+import dev.handover.simulation.Disturbances.Period;
+import dev.handover.testkit.internal.files.SimulatedDisk;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+
+/** Ways in which procedures end processes and lose data. */
+@SuppressWarnings("try") // periods and witnesses only have to be closed
+final class Outages {
+
+    static final String VOTE = Machine.DATA + "/_voter";
+
+    /** No operator is faster. Epochs that are derived from the clock need time between two recoveries. */
+    static final int REACTION_MILLIS = 30_000;
+
+    enum Ending {
+        STOP,
+        KILL,
+        POWER_CUT
+    }
+
+    private Outages() {}
+
+    /**
+     * Waits until all replicas are in sync. Where snapshots are frequent, logs then begin behind one, as old ones do.
+     */
+    static void prepareLogs(World world) {
+        world.awaitInSync();
+        Instance any = world.leadingSite().running().get(0);
+        if (any.shared != null && world.plan.frequentSnapshots()) {
+            for (int left = 40; left > 0; left--) {
+                any.shared.map("ballast").put("key", "x".repeat(left > 15 ? 6000 : 1));
+            }
+            world.sleep(300);
+        }
+    }
+
+    static Ending anyEnding(World world) {
+        return Plan.pick(world.random, List.of(Ending.values()));
+    }
+
+    /** Ends the applications at once or one after the other, and waits until all have ended. */
+    static void end(World world, List<Machine> machines, Ending ending) {
+        int longestPause = Plan.pick(world.random, List.of(1, 1, 30, 800));
+        for (Machine machine : world.shuffled(machines)) {
+            if (ending == Ending.POWER_CUT) {
+                machine.losePower();
+            } else if (ending == Ending.KILL) {
+                machine.kill();
+            } else if (machine.instance() != null) {
+                world.note("stop " + machine);
+                machine.instance().stop();
+            }
+            world.sleep(world.random.nextInt(longestPause));
+        }
+        world.await(Duration.ofMinutes(2), () -> machines + " have stopped", () -> machines.stream()
+                .allMatch(machine -> machine.instance() == null));
+    }
+
+    /** Ends all applications of a site. The caller closes the period when they have started again. */
+    static Period endAll(World world, Site site) {
+        Period down = world.disturbances.begin(Kind.ALL_DOWN, site.machines);
+        try (Period silence = world.disturbances.begin(Kind.SILENCE, site.machines)) {
+            end(world, site.machines, anyEnding(world));
+        }
+        return down;
+    }
+
+    /** Gives a machine a new disk, of which the data directory is the mount point. */
+    static void replaceDisk(World world, Machine machine) {
+        world.note("new disk for " + machine);
+        machine.disk = new SimulatedDisk();
+        new Shell(world, machine).run(session -> Files.createDirectories(session.data.resolve("lost+found")));
+    }
+
+    /** "Give up a copy" of docs/recovery.md, for a node that is stopped. */
+    static void giveUpCopy(World world, Machine machine, GroupId group) {
+        world.note(machine + " gives up its copy of " + group);
+        machine.disk.deleteRecursively(Machine.DATA + "/" + group);
+    }
+
+    static List<Machine> without(List<Machine> all, List<Machine> some) {
+        return all.stream().filter(machine -> !some.contains(machine)).toList();
+    }
+}
