@@ -56,7 +56,7 @@ class StateMachinesPageTest {
         String output = Program.java("-cp", classPath, StateMachinesPageTest.class.getName())
                 .limit(Duration.ofSeconds(200))
                 .succeed();
-        assertThat(output).contains("the shop has 1 order").contains("3 tests passed");
+        assertThat(output).contains("the shop has 1 order").contains("5 tests passed");
     }
 
     /** In the process that has the page's classes: opens the shop, and runs the tests. */
@@ -83,13 +83,14 @@ class StateMachinesPageTest {
                 .inThisJvmOnly()
                 .run(Stream.of("tea", "cup", "tea").map(String::getBytes).toList());
         int passed = 0;
-        Class<?> tests = Class.forName("OrderBookTest");
+        for (Class<?> tests : List.of(Class.forName("OrderBookTest"), Class.forName("FailoverTest"))) {
         for (Method method : tests.getDeclaredMethods()) {
             if (method.isAnnotationPresent(Test.class)) {
                 call(made(tests.getDeclaredConstructor()), method);
                 passed++;
             }
         }
+}
         System.out.println(passed + " tests passed");
     }
 
