@@ -49,12 +49,26 @@ public final class EpochIndex {
         if (index < firstIndex - 1) {
             return UNKNOWN;
         }
-        for (int i = starts.size() - 1; i >= 0; i--) {
-            if (starts.get(i).index() <= index) {
-                return starts.get(i).epoch();
+        int begun = starts.size();
+        if (begun > 0 && starts.get(begun - 1).index() > index) { // as for each entry of a replay
+            begun = startsUpTo(index);
+        }
+        return begun == 0 ? 0 : starts.get(begun - 1).epoch();
+    }
+
+    /** Returns how many epochs start at or before the index. */
+    private int startsUpTo(long index) {
+        int low = 0;
+        int high = starts.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (starts.get(middle).index() <= index) {
+                low = middle + 1;
+            } else {
+                high = middle;
             }
         }
-        return 0;
+        return low;
     }
 
     public void append(long index, long epoch) {
