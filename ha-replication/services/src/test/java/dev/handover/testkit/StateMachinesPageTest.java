@@ -84,13 +84,13 @@ class StateMachinesPageTest {
                 .run(Stream.of("tea", "cup", "tea").map(String::getBytes).toList());
         int passed = 0;
         for (Class<?> tests : List.of(Class.forName("OrderBookTest"), Class.forName("FailoverTest"))) {
-        for (Method method : tests.getDeclaredMethods()) {
-            if (method.isAnnotationPresent(Test.class)) {
-                call(made(tests.getDeclaredConstructor()), method);
-                passed++;
+            for (Method method : tests.getDeclaredMethods()) {
+                if (method.isAnnotationPresent(Test.class)) {
+                    call(made(tests.getDeclaredConstructor()), method);
+                    passed++;
+                }
             }
         }
-}
         System.out.println(passed + " tests passed");
     }
 

@@ -145,10 +145,14 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
         return simulate(seed, nodes, machines, builder -> {});
     }
 
-    /** Starts a cluster on simulated time with other settings, see {@link #simulate(long, int, Supplier)}. Failovers are not recorded unless the settings ask for it, because that would take most of the time. */
+    /**
+     * Starts a cluster on simulated time with other settings, see {@link #simulate(long, int, Supplier)}. Failovers are
+     * not recorded unless the settings ask for it, because that would take most of the time.
+     */
     public static <M extends StateMachine> InMemoryCluster<M> simulate(
             long seed, int nodes, Supplier<M> machines, Consumer<HaNode.Builder> settings) {
-        return startOn(() -> SimulatedHosts.withSeed(seed), nodes, machines, settings);
+        Consumer<HaNode.Builder> unrecorded = builder -> builder.recordFailovers(false);
+        return startOn(() -> SimulatedHosts.withSeed(seed), nodes, machines, unrecorded.andThen(settings));
     }
 
     static <M extends StateMachine> InMemoryCluster<M> startOn(
