@@ -31,6 +31,10 @@ public final class FakeSource implements ArchiveSource, SnapshotStore {
     private final ReplicaId self;
     private final NewestEntries newest = new NewestEntries();
     private volatile List<ReplicaId> inSync;
+
+    /** Whether the replica knows no configuration yet. */
+    public volatile boolean isStarting;
+
     private volatile ReplicaId leader;
     private long firstIndex = 1;
     /** Entries that the replica does not know to be committed, though they may be. */
@@ -113,7 +117,7 @@ public final class FakeSource implements ArchiveSource, SnapshotStore {
 
     @Override
     public Configuration configuration() {
-        return new Configuration(LINEAGE, 5, leader, inSync, 1, 1, new UUID(1, 1), "test");
+        return isStarting ? null : new Configuration(LINEAGE, 5, leader, inSync, 1, 1, new UUID(1, 1), "test");
     }
 
     @Override

@@ -139,7 +139,10 @@ public final class GroupArchiver {
 
     /** The first entry that this node may have to upload; above all entries if there is none. */
     public long neededFrom() {
-        return takesPart ? history.neededFrom() : Long.MAX_VALUE;
+        // The last step can be a second old, and a replica that has just started may shorten its log in that time.
+        Configuration now = source.configuration();
+        boolean mayTakePart = takesPart || now == null || now.isInSync(source.self());
+        return mayTakePart ? history.neededFrom() : Long.MAX_VALUE;
     }
 
     /** Says that the store does not answer; empty if it does. Any thread. */
@@ -178,7 +181,7 @@ public final class GroupArchiver {
         int rank = last ? 0 : rank(configuration);
         try {
             ActiveUpload current = assign(rank);
-            long next = current == null ? watch(rank) : upload(current, configuration, now);
+            long next = current == null ? watch(rank, configuration) : upload(current, configuration, now);
             boolean hasNothingToUpload = current == null || uploading == null || isFinished();
             backoff.answered(hasNothingToUpload, history.archivedTo());
             return next;
@@ -250,7 +253,19 @@ public final class GroupArchiver {
         return stored && source.commitIndex() > history.archivedTo() ? 0 : current.waitNanos();
     }
 
-    private long watch(int rank) throws IOException {
+    /** The next uploader may have returned with a snapshot, and lack the entries that wait here for their interval. */
+    private void uploadRest(Configuration configuration) throws IOException {
+        ActiveUpload former = uploading;
+        if (former != null && former.hasBegun() && backoff.failure().isEmpty() && !isFinished()) {
+            // One object may come from the log, and a second one from memory.
+            if (former.upload(configuration, Pace.HURRIED) && !isFinished()) {
+                former.upload(configuration, Pace.HURRIED);
+            }
+        }
+    }
+
+    private long watch(int rank, Configuration configuration) throws IOException {
+        uploadRest(configuration);
         stopUploading();
         if (standby.look(rank, !backoff.failure().isEmpty())) {
             uploading = new ActiveUpload(group, backoff, history, true);

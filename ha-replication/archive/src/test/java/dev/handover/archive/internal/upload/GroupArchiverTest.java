@@ -85,6 +85,34 @@ class GroupArchiverTest {
         assertThat(next).isEqualTo(last + 1);
     }
 
+    @Test
+    void shouldKeepTheLogOfAReplicaThatHasJustStarted() {
+        FakeSource source = new FakeSource("a");
+        source.commit(5);
+        source.isStarting = true;
+        GroupArchiver archiver = archiver(source);
+        assertThat(archiver.neededFrom()).isEqualTo(1);
+
+        source.isStarting = false;
+
+        assertThat(archiver.neededFrom()).as("before the next step").isEqualTo(1);
+    }
+
+    @Test
+    void shouldUploadItsLastEntriesWhenAnotherNodeBecomesResponsible() throws IOException {
+        FakeSource source = new FakeSource("c");
+        source.inSync("a", "c");
+        GroupArchiver archiver = archiver(source);
+        archiveInParts(source, archiver, 1);
+        source.commit(4);
+
+        source.inSync("a", "b", "c");
+        archiver.step();
+
+        assertArchived(1, 7);
+        assertThat(archiver.status().uploads()).isFalse();
+    }
+
     /** What can be restored, as {@code first-last}. */
     private void assertRanges(String... ranges) throws IOException {
         assertThat(history().ranges())
