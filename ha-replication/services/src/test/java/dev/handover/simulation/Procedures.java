@@ -26,7 +26,12 @@ final class Procedures {
             RefusedStarts::new,
             NewPlaces::new,
             Stranger::new,
-            RemovedMember::new);
+            RemovedMember::new,
+            SiteLinkCut::new,
+            SiteSwitch::new,
+            SiteTakeOver::new,
+            ArchiveOutage::new,
+            ArchiveRestore::new);
 
     private Procedures() {}
 

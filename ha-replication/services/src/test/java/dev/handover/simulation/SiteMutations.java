@@ -1,0 +1,41 @@
+package dev.handover.simulation;
+
+import java.util.List;
+
+/** Fixes of the second site that are taken back. */
+final class SiteMutations {
+
+    static final List<NodeMutation> ALL = List.of(
+            NodeMutation.of(
+                    "old-site-stays-down",
+                    SiteTakeOver.class,
+                    "SiteReturn",
+                    "why = LeftLogs.noted(directory, log);",
+                    "if (true) { return null; } why = null;"),
+            NodeMutation.of(
+                    "limit-on-following-site",
+                    SiteLinkCut.class,
+                    "LimitBucket",
+                    "boolean alone = share.mode() != Mode.REPORTING || desk",
+                    "boolean alone = desk"),
+            NodeMutation.of(
+                    "refused-trylock-for-ever",
+                    SiteLinkCut.class,
+                    "LockManager",
+                    "} else if (token == 0) { own.remove(claim);",
+                    """
+                    } else if (token == 0) {
+                        own.remove(claim);
+                        new Runnable() {
+                            public void run() {
+                                calls.send(new Request.Unlock(name, process, claim.request())).whenComplete((any, e) -> {
+                                    if (e != null && !Calls.isOver(e)) {
+                                        environment.timers().after(200, TimeUnit.MILLISECONDS, this);
+                                    }
+                                });
+                            }
+                        }.run();
+                    """));
+
+    private SiteMutations() {}
+}
