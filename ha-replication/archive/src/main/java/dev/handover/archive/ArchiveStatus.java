@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *     does not upload
  * @param restorableSince log time of the oldest state that can be restored together with all later ones, up to the
  *     newest archived state; null if that is not known yet, or if no state can be restored
- * @param completeUntil everything that was committed before this moment is archived; null if that is not known yet
+ * @param completeUntil everything that was committed before this moment is archived; null if that is not known yet,
+ *     or this node is out of sync. A node that is cut off counts only the commits that it has learnt of
  * @param damaged number of objects that are missing or damaged, or could not be replaced within the last day
  * @param problem why nothing is archived at the moment, or what is wrong in the archive; empty if there is no problem
  * @param age time since {@code completeUntil}. If that is not known because the archive's store has not answered since

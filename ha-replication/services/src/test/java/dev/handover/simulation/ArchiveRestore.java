@@ -101,7 +101,9 @@ final class ArchiveRestore implements Procedure {
     private void shown(GroupId group, ArchiveStatus status) {
         long nanos =
                 status.completeUntil() == null ? 0 : world.now() - status.age().toNanos();
-        wanted.merge(group, new State(status.archivedIndex(), nanos), State::max);
+        // A node that was cut off at that time could not know all commits.
+        boolean informed = !world.disturbances.any(Kind.SILENCE, nanos - 1_000_000_000L, nanos);
+        wanted.merge(group, new State(status.archivedIndex(), informed ? nanos : 0), State::max);
     }
 
     private void loseAndRestore(ArchiveVolume volume, boolean storeIsLost) {

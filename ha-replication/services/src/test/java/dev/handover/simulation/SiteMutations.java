@@ -28,7 +28,8 @@ final class SiteMutations {
                         own.remove(claim);
                         new Runnable() {
                             public void run() {
-                                calls.send(new Request.Unlock(name, process, claim.request())).whenComplete((any, e) -> {
+                                Request unlock = new Request.Unlock(name, process, claim.request());
+                                calls.send(unlock).whenComplete((any, e) -> {
                                     if (e != null && !Calls.isOver(e)) {
                                         environment.timers().after(200, TimeUnit.MILLISECONDS, this);
                                     }

@@ -328,7 +328,9 @@ public final class GroupArchiver {
         ActiveUpload current = uploading;
         boolean uploads = current != null && current.hasBegun();
         String problem = backoff.toString();
-        boolean isCompleteKnown = progress.isCompleteKnown();
+        // A replica that is out of sync does not know what has been committed.
+        boolean isOutOfSync = configuration != null && !configuration.isInSync(source.self());
+        boolean isCompleteKnown = progress.isCompleteKnown() && !isOutOfSync;
         long archived = progress.archivedTo();
         boolean isComplete = isCompleteKnown && maintenance.isRestorable() && source.lastIndex() <= archived;
         long ago = isComplete ? 0 : Math.max(0, nanos - progress.completeNanos());

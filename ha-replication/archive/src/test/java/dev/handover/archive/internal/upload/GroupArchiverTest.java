@@ -113,6 +113,21 @@ class GroupArchiverTest {
         assertThat(archiver.status().uploads()).isFalse();
     }
 
+    @Test
+    void shouldNotCallTheArchiveCompleteWhileOutOfSync() {
+        FakeSource source = new FakeSource("b");
+        source.inSync("a", "b");
+        GroupArchiver archiver = archiver(source);
+        archiveInParts(source, archiver, 2);
+        archiver.maintenance().run();
+        archiver.step();
+        assertThat(archiver.status().age()).isZero();
+
+        source.inSync("a");
+
+        assertThat(archiver.status().completeUntil()).isNull();
+    }
+
     /** What can be restored, as {@code first-last}. */
     private void assertRanges(String... ranges) throws IOException {
         assertThat(history().ranges())
