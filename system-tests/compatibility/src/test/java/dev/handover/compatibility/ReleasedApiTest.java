@@ -23,6 +23,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import javassist.CtClass;
+import javassist.Modifier;
+import javassist.NotFoundException;
 import javassist.bytecode.ClassFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
@@ -97,7 +100,7 @@ class ReleasedApiTest {
      * gain methods: applications cannot implement it.
      */
     private static boolean isIncompatible(JApiClass type) {
-        if (type.getChangeStatus() == JApiChangeStatus.NEW) {
+        if (type.getChangeStatus() == JApiChangeStatus.NEW || !wasPromised(type)) {
             return false;
         }
         boolean compatible = type.isBinaryCompatible() && type.isSourceCompatible();
@@ -108,6 +111,17 @@ class ReleasedApiTest {
                 || type.getMethods().stream()
                         .filter(method -> method.getChangeStatus() != JApiChangeStatus.NEW)
                         .anyMatch(method -> !method.isSourceCompatible());
+    }
+
+    /** Packages named {@code internal} are not promised, and no program can name a member of a hidden type. */
+    private static boolean wasPromised(JApiClass type) {
+        try {
+            CtClass outer = type.getOldClass().orElseThrow().getDeclaringClass();
+            return !type.getFullyQualifiedName().contains(".internal.")
+                    && (outer == null || !Modifier.isPackage(outer.getModifiers()));
+        } catch (NotFoundException e) {
+            throw new AssertionError(e);
+        }
     }
 
     private static boolean isSealed(JApiClass type) {
