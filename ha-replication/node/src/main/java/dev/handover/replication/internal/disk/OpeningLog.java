@@ -16,7 +16,7 @@ import org.slf4j.Logger;
  * findings become events.
  */
 public final class OpeningLog implements OpeningListener {
-    private static final Logger LOG = Loggers.of("replication");
+    private static final Logger LOG = Loggers.of("dev.handover.replication");
     private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Environment environment;

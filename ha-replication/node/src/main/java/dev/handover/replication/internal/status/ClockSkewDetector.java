@@ -10,7 +10,7 @@ import org.slf4j.Logger;
  * more than a second is logged when it begins and when it ends. Any thread.
  */
 public final class ClockSkewDetector {
-    private static final Logger LOG = Loggers.of("replication");
+    private static final Logger LOG = Loggers.of("dev.handover.replication");
     private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long TOLERATED_MILLIS = 1000;
     /** Number of consecutive windows with a difference after which it is reported. */
