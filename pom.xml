@@ -731,7 +731,7 @@
         <handover.test.processors>-1</handover.test.processors> <!-- some of these tests measure milliseconds -->
       </properties>
     </profile>
-    <!-- mvn -Pmutation verify -pl :ha-replication-log -am: small changes to the core, and the simulator must find every one. -->
+    <!-- mvn -Pmutation verify -pl :ha-replication-services -am: small changes to the code, and a simulation must find every one. -->
     <profile>
       <id>mutation</id>
       <properties>
