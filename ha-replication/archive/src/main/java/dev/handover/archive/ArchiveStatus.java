@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param group name of the group
  * @param uploads whether this node uploads
- * @param archivedIndex last entry in the archive, as far as this node knows; 0 if there is none
- * @param behind number of committed entries that are not in the archive; null if this node does not know it, because it
+ * @param archivedIndex last entry that can be restored from the archive, as far as this node knows; 0 if there is none.
+ *     Entries after a gap count only when their snapshot is archived
+ * @param behind number of committed entries after {@code archivedIndex}; null if this node does not know it, because it
  *     does not upload
  * @param restorableSince log time of the oldest state that can be restored together with all later ones, up to the
  *     newest archived state; null if that is not known yet, or if no state can be restored

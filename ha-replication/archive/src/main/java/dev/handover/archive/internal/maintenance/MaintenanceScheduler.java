@@ -69,6 +69,7 @@ public final class MaintenanceScheduler {
     private volatile @Nullable UUID lineage;
     private volatile boolean active;
     private volatile long neededSnapshot;
+    private volatile long restorableTo;
     private volatile @Nullable Range newest;
     private volatile String failure = "";
     private volatile Damage damage = Damage.NONE;
@@ -116,6 +117,7 @@ public final class MaintenanceScheduler {
     public synchronized void begin(UUID next) {
         lineage = next;
         neededSnapshot = 0;
+        restorableTo = 0;
         newest = null;
         failure = "";
         archivedTo = 0;
@@ -154,8 +156,11 @@ public final class MaintenanceScheduler {
 
     /**
      * Requests a snapshot, because the archived log continues after this index and the entries before it are missing.
+     *
+     * @param restorable last entry that can be restored without the snapshot
      */
-    public synchronized void needSnapshot(long index) {
+    public synchronized void needSnapshot(long index, long restorable) {
+        restorableTo = restorable;
         neededSnapshot = index;
         request(clock.getAsLong());
     }
@@ -209,12 +214,18 @@ public final class MaintenanceScheduler {
             needed = 0;
         }
         newest = last;
+        restorableTo = last == null ? 0 : last.to();
         neededSnapshot = needed;
     }
 
     /** Returns whether the end of the archived log can be restored. */
     public boolean isRestorable() {
         return neededSnapshot == 0;
+    }
+
+    /** Returns the last entry that can be restored while a snapshot is needed; 0 if there is none. */
+    public long restorableTo() {
+        return restorableTo;
     }
 
     /** Returns the range of restorable states that ends with the newest archived one; null if it is not known. */

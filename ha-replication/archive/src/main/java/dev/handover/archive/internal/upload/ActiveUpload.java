@@ -167,8 +167,7 @@ final class ActiveUpload {
             throw new IOException("the log begins at index " + source.firstIndex()
                     + ", and there is no snapshot of what was before; take one with 'ha-admin snapshot'");
         }
-        history.archivedTo(newest.position().index());
-        maintenance.needSnapshot(history.archivedTo());
+        history.skipTo(newest.position().index());
         return newUploader(configuration);
     }
 

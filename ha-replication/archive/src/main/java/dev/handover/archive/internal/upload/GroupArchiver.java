@@ -303,7 +303,7 @@ public final class GroupArchiver {
     }
 
     private String describeLag(HistoryProgress progress, long seconds) {
-        long missing = source.commitIndex() - progress.archivedTo();
+        long missing = source.commitIndex() - progress.restorableTo();
         String what = !progress.isListed()
                 ? "nothing was archived in the last " + seconds + " s"
                 : missing + (missing == 1 ? " entry" : " entries") + " of the last " + seconds + " s "
@@ -312,7 +312,8 @@ public final class GroupArchiver {
         return what + (cause.isEmpty() ? "" : ": " + cause);
     }
 
-    private void tell(ArchiveStep step, long index, String detail) {
+    private void tell(ArchiveStep step, long archived, String detail) {
+        long index = step == ArchiveStep.SNAPSHOT ? archived : Math.min(archived, history.restorableTo());
         events.accept(
                 new HaEvent.Archive(environment.now(), source.self().node(), source.group(), step, index, detail));
     }
@@ -320,7 +321,7 @@ public final class GroupArchiver {
     public ArchiveStatus status() {
         Configuration configuration = source.configuration();
         if (configuration != null && configuration.followsOtherSite()) { // the other site archives, so nothing is late
-            return new ArchiveStatus(source.group(), false, history.archivedTo(), null, null, null, 0, "", null);
+            return new ArchiveStatus(source.group(), false, history.restorableTo(), null, null, null, 0, "", null);
         }
         Instant now = environment.now();
         long nanos = environment.nanoTime();
@@ -331,7 +332,7 @@ public final class GroupArchiver {
         // A replica that is out of sync does not know what has been committed.
         boolean isOutOfSync = configuration != null && !configuration.isInSync(source.self());
         boolean isCompleteKnown = progress.isCompleteKnown() && !isOutOfSync;
-        long archived = progress.archivedTo();
+        long archived = progress.restorableTo();
         boolean isComplete = isCompleteKnown && maintenance.isRestorable() && source.lastIndex() <= archived;
         long ago = isComplete ? 0 : Math.max(0, nanos - progress.completeNanos());
         Duration age = null;

@@ -64,6 +64,19 @@ final class HistoryProgress {
         archivedTo = index;
     }
 
+    /** The last entry that is known to be restorable. Entries after a gap are not, until their snapshot is archived. */
+    long restorableTo() {
+        long archived = archivedTo; // read first: a gap is noted before the index passes it
+        MaintenanceScheduler maintenance = group.maintenance();
+        return maintenance.isRestorable() ? archived : Math.min(archived, maintenance.restorableTo());
+    }
+
+    /** Continues after a snapshot that is still to be archived. */
+    void skipTo(long snapshotIndex) {
+        group.maintenance().needSnapshot(snapshotIndex, restorableTo());
+        archivedTo = snapshotIndex;
+    }
+
     /** The first entry that may not be archived. */
     long neededFrom() {
         return isListed ? archivedTo + 1 : 1;
@@ -138,13 +151,11 @@ final class HistoryProgress {
         boolean isKnown = maintenance.isRestorable() && maintenance.newestRange() != null;
         if (listedAllNanos != 0 && now - listedAllNanos <= LIST_ALL_NANOS && isKnown) {
             long before = archivedTo;
-            for (Stored log : newLogs(before)) {
-                archivedTo = Math.max(archivedTo, log.name().last());
-            }
-            if (archivedTo > before || group.source().commitIndex() <= before) {
+            if (follow(newLogs(before))
+                    && (archivedTo > before || group.source().commitIndex() <= before)) {
                 return;
             }
-            // what is new may have been merged with what was there before
+            // what is new may follow a gap, or have been merged with what was there before
         }
         ArchiveHistory history =
                 ArchiveHistory.list(group.store(), group.source().group(), knownLineage());
@@ -154,6 +165,17 @@ final class HistoryProgress {
         isListed = true;
         archivedSnapshot =
                 history.snapshots().isEmpty() ? 0 : history.snapshots().lastKey();
+    }
+
+    /** Advances over log objects, which are ordered by their first entries. Returns false if it stops at a hole. */
+    private boolean follow(List<Stored> logs) {
+        for (Stored log : logs) {
+            if (log.name().first() > archivedTo + 1) {
+                return false;
+            }
+            archivedTo = Math.max(archivedTo, log.name().last());
+        }
+        return true;
     }
 
     /** Returns the log objects that were stored since the archive ended at this index. */

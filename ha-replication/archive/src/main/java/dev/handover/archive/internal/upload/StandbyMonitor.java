@@ -40,7 +40,7 @@ final class StandbyMonitor {
     boolean look(int rank, boolean failed) throws IOException {
         long now = group.environment().nanoTime();
         long lastIndex = group.source().lastIndex();
-        if (!failed && history.isCompleteKnown() && lastIndex <= history.archivedTo()) {
+        if (!failed && history.isCompleteKnown() && lastIndex <= history.restorableTo()) {
             history.complete(now);
             stalls = 0;
             return false;
