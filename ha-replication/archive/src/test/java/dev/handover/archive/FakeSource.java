@@ -35,6 +35,8 @@ public final class FakeSource implements ArchiveSource, SnapshotStore {
     /** Whether the replica knows no configuration yet. */
     public volatile boolean isStarting;
 
+    public volatile long epoch = 5;
+
     private volatile ReplicaId leader;
     private long firstIndex = 1;
     /** Entries that the replica does not know to be committed, though they may be. */
@@ -117,7 +119,7 @@ public final class FakeSource implements ArchiveSource, SnapshotStore {
 
     @Override
     public Configuration configuration() {
-        return isStarting ? null : new Configuration(LINEAGE, 5, leader, inSync, 1, 1, new UUID(1, 1), "test");
+        return isStarting ? null : new Configuration(LINEAGE, epoch, leader, inSync, 1, 1, new UUID(1, 1), "test");
     }
 
     @Override

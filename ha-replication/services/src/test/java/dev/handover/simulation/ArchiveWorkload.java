@@ -8,6 +8,7 @@ import dev.handover.archive.RestoreHistory;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.GroupStatus;
+import dev.handover.replication.TestNodes;
 import java.util.List;
 
 /** After the faults, the archive catches up, has every state, and can be verified. */
@@ -17,6 +18,9 @@ final class ArchiveWorkload implements Workload {
 
     /** Whether a node has shortened its log while it was out of sync. */
     private boolean shortenedOutOfSync;
+
+    /** Whether a gap has followed, at which no other node that was running and in sync had the missing entries. */
+    private boolean entriesWereGone;
 
     private ArchiveWorkload(World world) {
         this.world = world;
@@ -70,8 +74,20 @@ final class ArchiveWorkload implements Workload {
                         || status != null
                                 && status.configuration() != null
                                 && !status.configuration().isInSync(status.self());
+            } else if (event instanceof HaEvent.Archive gap && gap.step() == HaEvent.ArchiveStep.GAP) {
+                entriesWereGone |= shortenedOutOfSync
+                        && world.running().stream().noneMatch(other -> canUpload(other, gap.group(), gap.index() + 1));
             }
         });
+    }
+
+    private static boolean canUpload(Instance instance, GroupId group, long index) {
+        GroupStatus status = instance.node.status(group).orElse(null);
+        return status != null
+                && status.fault() == null
+                && status.configuration() != null
+                && status.configuration().isInSync(status.self())
+                && TestNodes.firstIndex(instance.node, group) <= index;
     }
 
     @Override
@@ -100,7 +116,7 @@ final class ArchiveWorkload implements Workload {
 
     /** A node keeps no log for the archive while it is out of sync, or its disk is full. */
     private boolean mayHaveGap() {
-        return shortenedOutOfSync || world.counts.of("full disk") > 0;
+        return entriesWereGone || world.counts.of("full disk") > 0;
     }
 
     private boolean isExcusedGap(ArchiveVerification.Problem problem) {

@@ -11,7 +11,6 @@ import dev.handover.replication.storage.SnapshotInfo;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +26,10 @@ final class ActiveUpload {
     private final long sinceNanos;
 
     private HistoryProgress history;
+    private GapDelay gapDelay;
     /** Whether another node is responsible, which makes no progress. */
     private boolean replaces;
-    /** Null before the beginning, and after a failure. */
+    /** Null before the beginning, after a failure, and while a gap is delayed. */
     private @Nullable LogUploader uploader;
 
     private volatile boolean hasBegun;
@@ -47,6 +47,7 @@ final class ActiveUpload {
         sinceNanos = group.environment().nanoTime();
         this.backoff = backoff;
         this.history = history;
+        gapDelay = new GapDelay(source, history);
         this.replaces = replaces;
     }
 
@@ -72,6 +73,7 @@ final class ActiveUpload {
     /** The group has another history. Only the responsible node uploads it from its beginning. */
     void begin(HistoryProgress next) {
         history = next;
+        gapDelay = new GapDelay(source, next);
         uploader = null;
         replaces = false;
     }
@@ -84,7 +86,13 @@ final class ActiveUpload {
     /** Uploads what is due. Returns whether something was. */
     boolean upload(Configuration configuration, GroupArchiver.Pace pace) throws IOException {
         LogUploader current = uploader;
-        if (current == null) {
+        if (current == null || source.firstIndex() > current.needs()) {
+            uploader = null;
+            history.lookUp();
+            history.passKnownGap();
+            if (gapDelay.waits(configuration)) {
+                return false;
+            }
             current = beginUploader(configuration, pace);
             uploader = current;
         }
@@ -92,6 +100,7 @@ final class ActiveUpload {
             current = passGap(configuration, current.archivedTo());
             uploader = current;
         }
+        gapDelay.logIsComplete(configuration);
         long now = group.environment()
                 .nanoTime(); // before the index: what is committed in between is not claimed to be archived
         history.mark(source.lastIndex(), now);
@@ -113,16 +122,14 @@ final class ActiveUpload {
 
     /** Time to the next upload, if there is nothing to upload at once. */
     long waitNanos() {
-        return Objects.requireNonNull(uploader, "uploader").waitNanos();
+        return uploader == null ? gapDelay.waitNanos() : uploader.waitNanos();
     }
 
     private LogUploader beginUploader(Configuration configuration, GroupArchiver.Pace pace) throws IOException {
-        history.lookUp();
         boolean first = !hasBegun;
         if (first) {
             history.tryKeys();
         }
-        history.passKnownGap();
         SnapshotInfo newest = newestSnapshot();
         boolean disconnected = newest != null
                 && (history.archivedTo() == 0

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * One node's part in the archive of one group. The first follower of the in-sync set uploads, or the leader if there is
  * no follower. The others look at the store every ten seconds while there is something to archive, and upload if they
  * see no progress: the responsible node may not reach the store, or have no archive configured. If two nodes upload,
- * objects overlap, which does no harm.
+ * objects overlap, which does no harm. A node that lacks the next entry lets the others upload first ({@link
+ * GapDelay}).
  *
  * <p>A node either watches ({@link StandbyMonitor}) or has to upload ({@link ActiveUpload}). What is archived of the
  * group's present history is in {@link HistoryProgress}.
@@ -309,6 +310,10 @@ public final class GroupArchiver {
                 : missing + (missing == 1 ? " entry" : " entries") + " of the last " + seconds + " s "
                         + (missing == 1 ? "is" : "are") + " not archived";
         String cause = backoff.toString();
+        if (cause.isEmpty() && progress.lacksNextEntry()) {
+            cause = "this node no longer has entry " + (progress.archivedTo() + 1)
+                    + ". If no other node uploads it, the archive soon continues with a snapshot";
+        }
         return what + (cause.isEmpty() ? "" : ": " + cause);
     }
 

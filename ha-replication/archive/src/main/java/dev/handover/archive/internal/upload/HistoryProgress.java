@@ -29,6 +29,7 @@ final class HistoryProgress {
     private volatile boolean isListed;
 
     private long archivedSnapshot;
+    private long listedEpoch;
     private long lookedNanos;
     private long listedAllNanos;
     private long triedKeysNanos;
@@ -80,6 +81,11 @@ final class HistoryProgress {
     /** The first entry that may not be archived. */
     long neededFrom() {
         return isListed ? archivedTo + 1 : 1;
+    }
+
+    /** Whether the archive has begun, and this node's log no longer has the entry that continues it. */
+    boolean lacksNextEntry() {
+        return archivedTo > 0 && group.source().firstIndex() > archivedTo + 1;
     }
 
     boolean isListed() {
@@ -139,6 +145,11 @@ final class HistoryProgress {
         return nowNanos - lookedNanos;
     }
 
+    /** The highest epoch of an object when everything was listed last. */
+    long listedEpoch() {
+        return listedEpoch;
+    }
+
     boolean wasEverListed() {
         return listedAllNanos != 0;
     }
@@ -160,6 +171,7 @@ final class HistoryProgress {
         ArchiveHistory history =
                 ArchiveHistory.list(group.store(), group.source().group(), knownLineage());
         listedAllNanos = now;
+        listedEpoch = history.epoch();
         maintenance.listed(history);
         archivedTo = Math.max(archivedTo, history.archivedTo());
         isListed = true;

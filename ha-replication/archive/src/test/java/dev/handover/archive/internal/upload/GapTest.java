@@ -1,12 +1,15 @@
 package dev.handover.archive.internal.upload;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
+import dev.handover.Configuration;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.FakeSource;
 import dev.handover.archive.MemoryStore;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.event.HaEvent;
+import dev.handover.event.HaEvent.ArchiveStep;
 import dev.handover.internal.Environment;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -66,6 +69,94 @@ class GapTest {
         watcher.step();
 
         assertThat(watcher.status().archivedIndex()).isEqualTo(10);
+    }
+
+    @Test
+    void shouldLeaveTheEntriesThatItLacksToAnotherNode() throws IOException {
+        FakeSource former = new FakeSource("c");
+        GroupArchiver formerArchiver = archiveTenEntries(former);
+        FakeSource returned = returnedWithSnapshot();
+        GroupArchiver archiver = archiver(returned);
+        archiver.step();
+
+        former.commit(95);
+        former.inSync("a", "b", "c");
+        formerArchiver.step();
+        archiver.step();
+        archiver.hurry();
+        archiver.step();
+
+        assertThat(restorable()).containsExactly("0-120");
+        assertThat(hasGap()).isFalse();
+    }
+
+    @Test
+    void shouldContinueWithASnapshotIfNoOtherNodeUploadsInTime() throws IOException {
+        archiveTenEntries(new FakeSource("c"));
+        GroupArchiver archiver = archiver(returnedWithSnapshot());
+        store.away = true;
+        for (int i = 0; i < 20; i++) {
+            archiver.step();
+        }
+        store.away = false;
+
+        long waited = 0;
+        for (int i = 0; i < 20 && !hasGap(); i++) {
+            waited += archiver.step();
+        }
+        archiver.maintenance().run();
+
+        assertThat(waited).isCloseTo(GapDelay.LONGEST_NANOS, withinPercentage(5));
+        assertThat(restorable()).containsExactly("0-10", "100-100");
+    }
+
+    @Test
+    void shouldNotWaitIfItWasInSyncAllTheTime() {
+        FakeSource source = new FakeSource("b");
+        source.inSync("a", "b", "c");
+        GroupArchiver archiver = archiveTenEntries(source);
+        shorten(source, 100);
+
+        archiver.step();
+
+        assertThat(hasGap()).isTrue();
+    }
+
+    @Test
+    void shouldWaitIfItWasOutOfSyncBetweenTwoUploads() {
+        FakeSource source = new FakeSource("b");
+        source.inSync("a", "b", "c");
+        GroupArchiver archiver = archiveTenEntries(source);
+        shorten(source, 100);
+        source.epoch += 2;
+
+        archiver.step();
+
+        assertThat(hasGap()).isFalse();
+    }
+
+    @Test
+    void shouldNotWaitAfterTheOtherSiteHasLed() {
+        archiveTenEntries(new FakeSource("c"));
+        FakeSource source = returnedWithSnapshot();
+        source.epoch += 2 * Configuration.EPOCHS_PER_TURN;
+
+        archiver(source);
+
+        assertThat(hasGap()).isTrue();
+    }
+
+    /** Returns the replica that has to upload, with the entries from 101 to 120. */
+    private static FakeSource returnedWithSnapshot() {
+        FakeSource source = new FakeSource("b");
+        source.inSync("a", "b", "c");
+        shorten(source, 100);
+        source.commit(20);
+        return source;
+    }
+
+    private boolean hasGap() {
+        return events.stream().anyMatch(event -> event.step() == ArchiveStep.GAP);
     }
 
     private GroupArchiver archiver(FakeSource source) {
