@@ -22,6 +22,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -124,6 +125,30 @@ class SnapshotClusterTest {
                 sum += row;
             }
             return sum;
+        }
+    }
+
+    @Test
+    void shouldRestoreItsOwnSnapshotBeforeANewerOneReplacesIt() throws Exception {
+        try (TestCluster cluster = cluster(CopyingJournal::new)) {
+            TestCluster.Running a = cluster.startInSync("a", "b").get(0);
+            submit(a, 0, 400);
+            Await.until("b has a snapshot", () -> cluster.logs.firstIndex(GROUP, NodeId.of("b")) > 1);
+            cluster.crash("b");
+            submit(a, 400, 1200);
+            Await.until("b needs a newer one", () -> cluster.logs.firstIndex(GROUP, NodeId.of("a")) > 500);
+            Latch otherGroup = new Latch();
+            try (HaNode b = cluster.node("b")) {
+                b.runtime().applier().run(otherGroup::pass);
+                CopyingJournal journal = new CopyingJournal();
+                ReplicatedLog log = b.join(GROUP, journal);
+                InSimulation.sleep(Duration.ofSeconds(2));
+
+                otherGroup.open();
+
+                Await.get(log.awaitInSync(TestCluster.LONG));
+                assertThat(journal.commands).hasSize(1200);
+            }
         }
     }
 

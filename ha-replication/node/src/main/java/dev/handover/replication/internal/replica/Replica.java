@@ -90,7 +90,7 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
         storeClient = new ConfigurationStoreClient(this, new StoreFeedback(node, this), node.configurationStore());
         logWrites = new LogWrites(this, store);
         applied = new GroupApplier(this, new ApplierFeedback(this, steps), stateMachine);
-        snapshots = new SnapshotExchange(this, core);
+        snapshots = new SnapshotExchange(this, core, applied.restores());
         calls = new ReplicaCalls(node, this, core, steps, applied);
         refusals = new Refusals(this, storeClient);
         board = new StatusBoard(this, calls.completions(), calls.reads()::ask);

@@ -108,7 +108,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
     }
 
     public void start(List<NodeId> connected) {
-        node.applier().run(() -> applied.start(replica.store().recovered()));
+        applied.restores().add(() -> applied.start(replica.store().recovered()));
         node.loop().readClock();
         steps.step(new Event.Tick(nowNanos(), steps.timeMillis()));
         for (NodeId peer : connected) {

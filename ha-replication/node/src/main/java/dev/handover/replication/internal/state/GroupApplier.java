@@ -114,6 +114,7 @@ public final class GroupApplier {
     private final StateMachine stateMachine;
     private final SnapshotTaker snapshots;
     private final SnapshotRestorer restoring;
+    private final PendingRestores restores;
     private final LocalReads localReads;
     private final AnswerComparison comparison;
     private final GroupOutbox outbox;
@@ -150,6 +151,7 @@ public final class GroupApplier {
         outbox = new GroupOutbox(replica.label(), stateMachine, replica.node()::wallClockMillis);
         snapshots = new SnapshotTaker(replica, stateMachine, this);
         restoring = new SnapshotRestorer(replica, stateMachine, outbox);
+        restores = new PendingRestores(replica.node().applier());
         localReads = new LocalReads(replica, owner, this);
         comparison = new AnswerComparison(replica, stateMachine, this::hasFailed);
         release = stateMachine.implementationVersion();
@@ -212,6 +214,11 @@ public final class GroupApplier {
         if (!failed) {
             owner.applied(appliedIndex, 0, new Answers(List.of(), List.of()));
         }
+    }
+
+    /** Returns the queue through which {@link #start} and {@link #install} are called. Any thread. */
+    public PendingRestores restores() {
+        return restores;
     }
 
     /** Replaces the state by a snapshot that was received from the leader. */

@@ -3,6 +3,7 @@ package dev.handover.replication.internal.transfer;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.internal.state.PendingRestores;
 import dev.handover.replication.internal.threads.SnapshotThread;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.ReplicaProtocol;
@@ -16,10 +17,10 @@ public final class SnapshotExchange {
     private final ReplicaProtocol core;
     private final SnapshotTransfer transfer;
 
-    public SnapshotExchange(ReplicaContext replica, ReplicaProtocol core) {
+    public SnapshotExchange(ReplicaContext replica, ReplicaProtocol core, PendingRestores restores) {
         this.core = core;
         thread = replica.node().transferThread();
-        transfer = new SnapshotTransfer(replica);
+        transfer = new SnapshotTransfer(replica, restores);
     }
 
     /** Returns the part that sends and receives snapshots on the transfer thread. */

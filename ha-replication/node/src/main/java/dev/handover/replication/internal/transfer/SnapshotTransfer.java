@@ -6,6 +6,7 @@ import dev.handover.event.HaEvent.SnapshotStep;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.context.SnapshotBoard;
+import dev.handover.replication.internal.state.PendingRestores;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.Message.SnapshotAnswer;
@@ -32,14 +33,16 @@ public final class SnapshotTransfer {
     private static final Logger LOG = Loggers.of(SnapshotTransfer.class);
     private static final long LEAST_PATIENCE_NANOS = 10_000_000_000L;
 
+    private final PendingRestores restores;
     private final ReplicaContext replica;
     private final long patienceNanos;
     private final Map<ReplicaId, SnapshotSender> sending = new TreeMap<>();
     private @Nullable Receiving receiving;
     private boolean stopped;
 
-    SnapshotTransfer(ReplicaContext replica) {
+    SnapshotTransfer(ReplicaContext replica, PendingRestores restores) {
         this.replica = replica;
+        this.restores = restores;
         patienceNanos = Math.max(
                 LEAST_PATIENCE_NANOS,
                 4 * replica.node().options().failureTimeout().toNanos());
@@ -225,11 +228,15 @@ public final class SnapshotTransfer {
         } else if (!now.completing) {
             now.completing = true;
             answer(now, position, SnapshotAnswer.GO_ON);
-            // R2: the epoch in which the snapshot was offered must be durable before the snapshot is.
-            replica.node().disk().afterWrites(replica.logWrites(), durable -> replica.node()
-                    .transferThread()
-                    .run(() -> complete(now, durable)));
+            restores.afterAll(() -> completeAfterWrites(now));
         }
+    }
+
+    /** R2: the epoch in which the snapshot was offered must be durable before the snapshot is. Any thread. */
+    private void completeAfterWrites(Receiving now) {
+        replica.node().disk().afterWrites(replica.logWrites(), durable -> replica.node()
+                .transferThread()
+                .run(() -> complete(now, durable)));
     }
 
     private void answer(Receiving now, long position, SnapshotAnswer answer) {
