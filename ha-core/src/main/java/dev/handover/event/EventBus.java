@@ -277,6 +277,7 @@ public final class EventBus implements AutoCloseable {
         try {
             listener.run();
         } catch (Throwable e) {
+            environment.callbackFailed(e);
             Loggers.failure(LOG, Level.WARN, "A listener failed on {}", about, e);
         } finally {
             calledNanos = 0;

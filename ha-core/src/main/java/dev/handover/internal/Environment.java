@@ -101,6 +101,12 @@ public interface Environment {
     /** Returns the process's one object of this type, which the first call creates. It replaces a static field. */
     <T> T shared(Class<T> type, Function<Environment, T> factory);
 
+    /**
+     * Takes what a callback of the application has thrown, besides the caller's own handling of it. A simulation fails
+     * its test for an {@link AssertionError}; the system does nothing.
+     */
+    default void callbackFailed(Throwable failure) {}
+
     // ---- waiting
 
     /** Waits for this time, like {@link Thread#sleep}. */

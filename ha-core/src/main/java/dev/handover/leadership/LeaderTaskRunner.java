@@ -234,6 +234,7 @@ public final class LeaderTaskRunner implements AutoCloseable {
         try {
             task.run(leading);
         } catch (Exception | Error e) {
+            environment.callbackFailed(e);
             thrown = e;
         }
         boolean valid = isInterrupted() || isValid(leading);

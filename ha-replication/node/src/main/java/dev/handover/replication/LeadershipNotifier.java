@@ -152,6 +152,7 @@ final class LeadershipNotifier implements Registration {
         try {
             listener.accept(now);
         } catch (Throwable e) { // the listener is still notified of the next change
+            environment.callbackFailed(e);
             LOG.error("{}: a listener of the leadership failed on {}", log.group(), now, e);
         }
         if (!closed) {

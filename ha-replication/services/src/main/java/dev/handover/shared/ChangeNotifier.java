@@ -99,6 +99,7 @@ final class ChangeNotifier<V> implements Registration, MapListeners.Listener {
         try {
             listener.accept(key, before == null ? null : decoder.apply(key, before), after);
         } catch (RuntimeException | Error e) {
+            machine.environment().callbackFailed(e);
             LOG.error("a listener of map '{}' has failed", map, e);
         }
         if (Thread.interrupted()) { // otherwise this thread could never wait again

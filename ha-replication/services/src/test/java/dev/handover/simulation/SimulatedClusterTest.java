@@ -3,6 +3,7 @@ package dev.handover.simulation;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import dev.handover.HandoverException;
 import dev.handover.Repetitions;
@@ -85,6 +86,43 @@ class SimulatedClusterTest {
             assertThatThrownBy(() -> cluster.await("it snows", () -> false))
                     .hasMessageContainingAll("not within PT30S: it snows", "seed 77");
         }
+    }
+
+    @Test
+    void shouldFailForAnAssertionInAJobOrASender() {
+        try (InMemoryCluster<MailMachine> cluster = InMemoryCluster.simulate(1, 1, MailMachine::new)) {
+            var job = cluster.log("node-1").leadership().runWhileLeading(leading -> fail("in the job"));
+            assertThatThrownBy(() -> cluster.sleep(Duration.ofSeconds(1)))
+                    .hasMessageContainingAll("in the job", "seed 1");
+            job.close();
+
+            var sender = cluster.stateMachine("node-1").outbox().deliver(messages -> fail("in the sender"));
+            cluster.log("node-1").submit(MailMachine.encode(1));
+            assertThatThrownBy(() -> cluster.sleep(Duration.ofSeconds(1))).hasMessageContaining("in the sender");
+            sender.close();
+        }
+    }
+
+    @Test
+    void shouldAgeTheEntriesOfEveryGroupWithTheWallClocks() {
+        try (InMemoryCluster<MailMachine> cluster = InMemoryCluster.simulate(1, 1, MailMachine::new)) {
+            var map = SharedState.join(cluster.node("node-1")).map("sessions");
+            map.put("key", "value", Duration.ofMinutes(30));
+
+            cluster.advance(Duration.ofHours(1));
+
+            assertThat(map.get("key")).isNull();
+        }
+    }
+
+    @Test
+    void shouldRefuseToStartAnythingAfterItsEnd() {
+        InMemoryCluster<MailMachine> cluster = InMemoryCluster.simulate(1, 2, MailMachine::new);
+        cluster.close();
+
+        assertThatThrownBy(cluster::failOver).hasMessageContaining("closed");
+        assertThatThrownBy(() -> cluster.restart("node-1")).hasMessageContaining("closed");
+        assertThatThrownBy(() -> cluster.runOnEachNode(node -> {})).hasMessageContaining("closed");
     }
 
     @Test

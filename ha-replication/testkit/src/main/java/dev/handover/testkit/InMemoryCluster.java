@@ -100,6 +100,7 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
     private final List<NodeTask> tasks = new CopyOnWriteArrayList<>();
     private final AtomicLong aheadMillis = new AtomicLong();
     private final SortedMap<String, Member<M>> running = new TreeMap<>();
+    private boolean closed;
 
     private InMemoryCluster(int nodes, Supplier<M> machines, Consumer<HaNode.Builder> settings, Supplier<Hosts> world) {
         this.machines = Objects.requireNonNull(machines, "machines");
@@ -194,6 +195,7 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
      * #failOver}, {@link #awaitSame} or {@link #close} fails with its exception.
      */
     public void runOnEachNode(NodeTask task) {
+        checkOpen();
         tasks.add(Objects.requireNonNull(task, "task"));
         members().forEach((name, member) -> spawn(name, member, task));
     }
@@ -322,6 +324,7 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
      * @throws IllegalStateException if fewer than two nodes run
      */
     public String failOver() {
+        checkOpen();
         if (nodes().size() < 2) {
             throw new IllegalStateException("no other node can take over, because only " + nodes() + " run");
         }
@@ -371,6 +374,7 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
 
     /** Restarts a node that was killed or stopped, with its disk and a new state machine. */
     public void restart(String node) {
+        checkOpen();
         if (!names.contains(node) || nodes().contains(node)) {
             throw new IllegalArgumentException(
                     "'" + node + "' was not killed or stopped; of " + names + " there run " + nodes());
@@ -445,13 +449,20 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
 
     /** Shared state measures times to live by monotonic clocks, and would ignore the jump of the wall clocks. */
     private void skipInHostedMachines(Duration time) {
+        Map<GroupId, Long> targets = new TreeMap<>();
         Collection<Member<M>> all = members().values();
-        long target =
-                all.stream().mapToLong(member -> member.log.timeMillis()).max().orElse(0) + time.toMillis();
         for (Member<M> member : all) {
-            if (member.machine.unwrap() instanceof HostedStateMachine hosted) {
-                hosted.skipTo(target);
-            }
+            member.node.groups().forEach(group -> member.node
+                    .log(group)
+                    .ifPresent(log -> targets.merge(group, log.timeMillis() + time.toMillis(), Math::max)));
+        }
+        for (Member<M> member : all) {
+            targets.forEach((group, target) -> {
+                if (member.node.stateMachine(group).map(StateMachine::unwrap).orElse(null)
+                        instanceof HostedStateMachine hosted) {
+                    hosted.skipTo(target);
+                }
+            });
         }
     }
 
@@ -470,6 +481,7 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
     public void close() {
         Map<String, Member<M>> all;
         synchronized (this) {
+            closed = true;
             all = members();
             running.clear();
         }
@@ -485,6 +497,12 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
             hosts.close();
         }
         waits.checkTasks();
+    }
+
+    private synchronized void checkOpen() {
+        if (closed) {
+            throw new IllegalStateException("the cluster is closed; start another one");
+        }
     }
 
     private void launch(String name) {

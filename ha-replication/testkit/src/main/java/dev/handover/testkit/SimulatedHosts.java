@@ -52,6 +52,7 @@ final class SimulatedHosts implements Hosts {
     @Override
     public Environment equip(String node, HaNode.Builder builder) {
         SimulatedProcess process = simulator.newProcess(node);
+        process.failForAssertionsInCallbacks();
         processes.put(node, process);
         SimulatedDisk disk = disks.computeIfAbsent(node, any -> new SimulatedDisk());
         builder.transport(network.transport(process, node, PORT))

@@ -10,6 +10,7 @@ final class Baton {
 
     private volatile Thread owner;
     private volatile boolean given;
+    private volatile boolean awaiting;
 
     /** The monitor that the owner releases while it waits. */
     private @Nullable Object monitor;
@@ -24,6 +25,12 @@ final class Baton {
 
     void owner(Thread thread) {
         owner = thread;
+    }
+
+    /** Returns whether the owner has ended, or waits for something outside of the simulation. */
+    boolean isAbandoned() {
+        Thread.State state = owner.getState();
+        return state != Thread.State.RUNNABLE && state != Thread.State.BLOCKED && !awaiting;
     }
 
     /** Prepares the next wait. Called by the owner before it lets another thread run. */
@@ -49,6 +56,7 @@ final class Baton {
     boolean await(Runnable meanwhile) {
         boolean interrupted = false;
         Object held = monitor;
+        awaiting = true;
         while (!given) {
             if (held == null) {
                 LockSupport.parkNanos(this, CHECK_MILLIS * 1_000_000);
@@ -65,6 +73,7 @@ final class Baton {
             }
         }
         given = false;
+        awaiting = false;
         monitor = null;
         return interrupted;
     }

@@ -59,6 +59,7 @@ public final class SimulatedProcess implements Environment {
     private long wallAheadMillis;
     private long readInStep;
     private int readings;
+    private boolean failsForAssertions;
     private boolean paused;
     private boolean killed;
 
@@ -73,6 +74,11 @@ public final class SimulatedProcess implements Environment {
     /** Returns the simulator. */
     public Simulator simulator() {
         return simulator;
+    }
+
+    /** Lets an assertion fail the test if it is in a callback, whose failures a node would only log. */
+    public void failForAssertionsInCallbacks() {
+        failsForAssertions = true;
     }
 
     // ---- faults
@@ -254,6 +260,13 @@ public final class SimulatedProcess implements Environment {
             shared.put(type, value);
         }
         return type.cast(value);
+    }
+
+    @Override
+    public void callbackFailed(Throwable failure) {
+        if (failure instanceof AssertionError && failsForAssertions && !killed) {
+            simulator.fail("a job, sender or listener on " + name + " has failed: " + failure, failure);
+        }
     }
 
     @Override

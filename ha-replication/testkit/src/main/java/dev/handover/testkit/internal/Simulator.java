@@ -46,7 +46,8 @@ public final class Simulator implements AutoCloseable {
     private final List<SimulatedProcess> processes = new ArrayList<>();
     private final SimulatedProcess world;
     private final SimulatedThread test;
-    private final Baton testBaton = new Baton(Thread.currentThread());
+    private final Thread creator = Thread.currentThread();
+    private final Baton testBaton = new Baton(creator);
     private final Watchdog watchdog;
     private SimulatedThread current;
     private long nowNanos;
@@ -54,6 +55,7 @@ public final class Simulator implements AutoCloseable {
     private long digest;
     private long longestLatencyNanos;
     private @Nullable AssertionError failure;
+    private volatile @Nullable IllegalStateException intruder;
     private volatile boolean closed;
 
     /** Creates a world without processes, in which the calling thread runs. */
@@ -162,18 +164,30 @@ public final class Simulator implements AutoCloseable {
     }
 
     private boolean isCallerRunning() {
-        // A test framework may run the parts of one test on different threads, one after another.
-        return current == test
-                ? !(Thread.currentThread() instanceof Carrier)
-                : current.baton != null && current.baton.owner() == Thread.currentThread();
+        Thread caller = Thread.currentThread();
+        Baton baton = current.baton;
+        if (baton != null && baton.owner() == caller) {
+            return true;
+        }
+        // A test framework may run the parts of one test on different threads, while the earlier one waits or has
+        // ended.
+        boolean follows =
+                current == test && !(caller instanceof Carrier) && (caller == creator || testBaton.isAbandoned());
+        if (follows) {
+            testBaton.owner(caller);
+        }
+        return follows;
     }
 
     /** Refuses a thread that the simulation has not started, because it would run beside the others. */
     void checkCaller() {
-        if (!(Thread.currentThread() instanceof Carrier) && current != test) {
-            throw new IllegalStateException("thread " + Thread.currentThread().getName()
+        if (!(Thread.currentThread() instanceof Carrier) && !isCallerRunning()) {
+            IllegalStateException refusal = new IllegalStateException("thread "
+                    + Thread.currentThread().getName()
                     + " does not belong to the simulation, and must not use its nodes;"
                     + " start threads with InMemoryCluster.runOnEachNode");
+            intruder = refusal; // its executor may swallow the exception
+            throw refusal;
         }
     }
 
@@ -231,16 +245,22 @@ public final class Simulator implements AutoCloseable {
         throwFailure();
         boolean endless = nanos >= LONGEST_NANOS;
         long began = nowNanos;
-        testBaton.owner(Thread.currentThread());
+        watchdog.run();
         schedule(test, endless ? LONGEST_WAIT.toNanos() : nanos);
         yieldFrom(test, monitor, watchdog);
         throwFailure();
         if (endless && nowNanos - began >= LONGEST_WAIT.toNanos()) {
-            throw new AssertionError(describe("the test has waited for " + LONGEST_WAIT + " in vain"));
+            throw new AssertionError(describe("the test has waited for " + LONGEST_WAIT
+                    + " in vain; if it waits for a future of a node that was killed or is paused, ask another node"));
         }
     }
 
     private void throwFailure() {
+        IllegalStateException refusal = intruder;
+        if (refusal != null) {
+            intruder = null;
+            throw new AssertionError(describe(String.valueOf(refusal.getMessage())), refusal);
+        }
         AssertionError first = failure;
         if (first != null) {
             failure = null;

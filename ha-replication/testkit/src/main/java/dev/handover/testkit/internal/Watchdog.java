@@ -6,6 +6,7 @@ import dev.handover.logging.Loggers;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Reports a thread that stops the whole simulation, because it waits for real time or for a real lock. */
@@ -16,10 +17,10 @@ final class Watchdog implements Runnable {
             + " InMemoryCluster.sleep or await, or for a future of a node; not with Thread.sleep, latches, queues or"
             + " CompletableFuture.allOf, and not while holding a lock that another thread needs";
 
-    /** Seconds without a step after which a thread that waits is reported. */
+    /** Seconds after which threads that wait are reported. */
     private static final int PATIENCE_SECONDS = 10;
 
-    /** The same for a thread that computes, or that waits for short times in a loop. */
+    /** The same for a thread that computes, and lets no step pass. */
     private static final int BUSY_PATIENCE_SECONDS = 60;
 
     private final long seed;
@@ -33,7 +34,7 @@ final class Watchdog implements Runnable {
     private int stuckSeconds;
     private int waitingSeconds;
 
-    private volatile boolean stuck;
+    private volatile @Nullable AssertionError finding;
     private volatile boolean givenUp;
 
     Watchdog(long seed, LongSupplier steps, Supplier<SimulatedThread> running, SimulatedThread test) {
@@ -47,17 +48,15 @@ final class Watchdog implements Runnable {
     private void check() {
         SimulatedThread thread = running.get();
         Baton baton = thread.baton;
-        if (steps.getAsLong() != seenSteps || baton == null) {
-            seenSteps = steps.getAsLong();
-            stuckSeconds = 0;
-            waitingSeconds = 0;
-            stuck = false;
-            return;
-        }
-        stuckSeconds++;
-        waitingSeconds = baton.owner().getState() == Thread.State.RUNNABLE ? 0 : waitingSeconds + 1;
+        stuckSeconds = steps.getAsLong() == seenSteps ? stuckSeconds + 1 : 0;
+        seenSteps = steps.getAsLong();
+        // A thread that sleeps in a loop lets a few steps pass, but is found waiting at nearly every look.
+        boolean waits = baton != null && (baton.isAbandoned() || baton.owner().getState() == Thread.State.BLOCKED);
+        waitingSeconds = waits ? waitingSeconds + 1 : 0;
         if (thread != test) {
-            stuck = waitingSeconds >= PATIENCE_SECONDS || stuckSeconds >= BUSY_PATIENCE_SECONDS;
+            if (finding == null && (waitingSeconds >= PATIENCE_SECONDS || stuckSeconds >= BUSY_PATIENCE_SECONDS)) {
+                finding = report(thread);
+            }
         } else if (waitingSeconds == PATIENCE_SECONDS) { // it cannot be made to fail
             AssertionError report = report(thread);
             LOG.warn("{}", report.getMessage(), report);
@@ -67,9 +66,10 @@ final class Watchdog implements Runnable {
     /** Fails the test if the simulation is stuck. Called regularly by the test's thread while it waits. */
     @Override
     public void run() {
-        if (stuck) {
+        AssertionError found = finding;
+        if (found != null) {
             givenUp = true;
-            throw report(running.get());
+            throw found;
         }
     }
 

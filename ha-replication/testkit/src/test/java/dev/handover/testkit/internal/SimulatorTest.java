@@ -206,21 +206,28 @@ class SimulatorTest {
     }
 
     @Test
-    void shouldRefuseAThreadOfTheSystem() {
-        CompletableFuture<Void> foreign = new CompletableFuture<>();
-        start("starter", () -> {
-            Thread thread = new Thread(() -> foreign.completeAsync(
-                    () -> {
-                        process.timers().execute(() -> {});
-                        return null;
-                    },
-                    Runnable::run));
-            thread.start();
-            thread.join();
-        });
-        simulator.sleep(Duration.ofSeconds(1));
+    void shouldRefuseAThreadOfTheSystemAndFailTheTestEvenIfThatThreadSwallowsIt() {
+        CompletableFuture<Void> foreign =
+                CompletableFuture.runAsync(() -> process.timers().execute(() -> {}), task -> new Thread(task).start());
+        while (!foreign.isDone()) {
+            Thread.onSpinWait(); // a thread that waits could have handed the test over
+        }
 
         assertThatThrownBy(foreign::join).hasMessageContainingAll("does not belong to the simulation", "runOnEachNode");
+        assertThatThrownBy(() -> simulator.sleep(Duration.ofSeconds(1))).hasMessageContaining("does not belong");
+    }
+
+    @Test
+    @Tag(Tier.SYSTEM)
+    void shouldShowAThreadThatWaitsForRealTimeInALoop() {
+        start("job", () -> {
+            while (true) {
+                new CountDownLatch(1).await(100, MILLISECONDS);
+                process.sleep(1000);
+            }
+        });
+
+        assertThatThrownBy(() -> simulator.sleep(Duration.ofSeconds(1))).hasMessageContaining("'job' waits outside");
     }
 
     @Test

@@ -257,6 +257,7 @@ public final class OutboxDelivery {
                     .map(one -> new Message(one.id(), one.timestampMillis(), Copies.of(one.payload())))
                     .toList());
         } catch (Throwable e) { // the application's
+            environment.callbackFailed(e);
             failure = e;
         }
         long last = messages.get(messages.size() - 1).id();
