@@ -5,6 +5,6 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
     @Test
     void shouldKeepTheRulesOfTheHouse() {
-        HouseRules.check(HouseRules.productionClasses());
+        HouseRules.check(HouseRules.ownClasses());
     }
 }

@@ -18,44 +18,45 @@ import com.tngtech.archunit.library.dependencies.SliceRule;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The rules of the house that hold in every module; each module's own test calls them and adds its own. */
 public final class HouseRules {
     private HouseRules() {}
 
-    /**
-     * Read once in each JVM. Classes of libraries are known by their names only, which takes a fraction of the time.
-     */
+    /** Read once in each JVM. */
     private static final class Production {
-        static final JavaClasses CLASSES = read("dev.handover");
+        static final JavaClasses CLASSES = read(importer -> importer.importPackages("dev.handover"));
     }
 
-    private static JavaClasses read(String packageName) {
+    /** Read once in each JVM. Tests run in the directory of their module. */
+    private static final class Own {
+        static final JavaClasses CLASSES = read(importer -> importer.importPath("target/classes/dev/handover"));
+    }
+
+    /** Classes of libraries are known by their names only, which takes a fraction of the time. */
+    private static JavaClasses read(Function<ClassFileImporter, JavaClasses> source) {
         JavaClasses classes = ArchConfiguration.withThreadLocalScope(configuration -> {
             configuration.setResolveMissingDependenciesFromClassPath(false);
-            return new ClassFileImporter()
+            return source.apply(new ClassFileImporter()
                     .withImportOption(new ImportOption.DoNotIncludeTests())
-                    .withImportOption(location -> !location.contains("-tests.jar")) // of the modules before this one
-                    .importPackages(packageName);
+                    .withImportOption(location -> !location.contains("-tests.jar"))); // of the modules before this one
         });
         if (classes.isEmpty()) {
-            throw new AssertionError("no production classes found in " + packageName);
+            throw new AssertionError("no production classes found; run the test in the directory of its module");
         }
         return classes;
     }
 
-    /** The production classes of Handover that the calling module can see. */
+    /** Returns the production classes of the calling module and of all modules that it uses. This takes seconds. */
     public static JavaClasses productionClasses() {
         return Production.CLASSES;
     }
 
-    /**
-     * The classes of the examples that the calling module can see. The libraries are checked in their own modules, and
-     * cannot use an example.
-     */
-    public static JavaClasses exampleClasses() {
-        return read("dev.handover.examples");
+    /** Returns the production classes of the calling module alone. */
+    public static JavaClasses ownClasses() {
+        return Own.CLASSES;
     }
 
     /** Most source files of one package that may all depend on each other. */

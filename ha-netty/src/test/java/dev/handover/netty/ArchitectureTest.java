@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
     @Test
     void shouldKeepTheRulesOfTheHouse() {
-        HouseRules.check(HouseRules.productionClasses());
+        HouseRules.check(HouseRules.ownClasses());
     }
 
     @Test
     void shouldShowNothingButTheTransportAndItsOptions() {
-        JavaClasses all = HouseRules.productionClasses();
+        JavaClasses own = HouseRules.ownClasses();
         classes()
                 .that()
                 .resideInAPackage("dev.handover.netty")
@@ -24,6 +24,6 @@ class ArchitectureTest {
                 .should()
                 .haveNameMatching(
                         "dev\\.handover\\.netty\\.(NettyTransport(\\$Builder)?|RenewableTls|TlsOptions(\\$PeerCheck)?|Witness)")
-                .check(all);
+                .check(own);
     }
 }

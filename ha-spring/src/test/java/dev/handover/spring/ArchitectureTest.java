@@ -5,14 +5,23 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import dev.handover.HouseRules;
+import dev.handover.Tier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
-    private final JavaClasses classes = HouseRules.productionClasses();
+    private final JavaClasses classes = HouseRules.ownClasses();
 
     @Test
     void shouldKeepTheRulesOfTheHouse() {
         HouseRules.check(classes);
+    }
+
+    /** This module sees all libraries, and with them the circles between packages that several of them share. */
+    @Test
+    @Tag(Tier.SYSTEM)
+    void shouldKeepTheRulesAcrossModules() {
+        HouseRules.check(HouseRules.productionClasses());
     }
 
     @Test

@@ -4,10 +4,12 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import dev.handover.HouseRules;
+import dev.handover.Tier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
-    private final JavaClasses classes = HouseRules.productionClasses();
+    private final JavaClasses classes = HouseRules.ownClasses();
 
     @Test
     void shouldKeepTheRulesOfTheHouse() {
@@ -15,6 +17,7 @@ class ArchitectureTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldKeepJmhOutOfWhatIsMeasured() {
         noClasses()
                 .that()
@@ -22,6 +25,6 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("org.openjdk.jmh..", "dev.handover.jmh..")
-                .check(classes);
+                .check(HouseRules.productionClasses());
     }
 }

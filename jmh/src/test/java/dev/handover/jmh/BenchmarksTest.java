@@ -3,9 +3,11 @@ package dev.handover.jmh;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.HouseRules;
+import dev.handover.Tier;
 import java.util.Collection;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -20,6 +22,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 class BenchmarksTest {
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Tag(Tier.SYSTEM)
     void shouldRunEveryBenchmark() throws RunnerException {
         Collection<RunResult> results = new Runner(new OptionsBuilder()
                         .forks(0)
@@ -41,7 +44,7 @@ class BenchmarksTest {
     }
 
     private static Set<String> benchmarks() {
-        return HouseRules.productionClasses().stream()
+        return HouseRules.ownClasses().stream()
                 .flatMap(type -> type.getMethods().stream())
                 .filter(method -> method.isAnnotatedWith(Benchmark.class))
                 .map(method -> method.getOwner().getName() + "." + method.getName())

@@ -7,7 +7,7 @@ import dev.handover.HouseRules;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
-    private final JavaClasses classes = HouseRules.productionClasses();
+    private final JavaClasses classes = HouseRules.ownClasses();
 
     @Test
     void shouldKeepTheRulesOfTheHouse() {

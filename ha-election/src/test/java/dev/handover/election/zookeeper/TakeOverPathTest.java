@@ -14,6 +14,6 @@ class TakeOverPathTest {
 
     @Test
     void shouldHaveNoLambdaInIt() {
-        HouseRules.checkLinksNothing(HouseRules.productionClasses(), PATH);
+        HouseRules.checkLinksNothing(HouseRules.ownClasses(), PATH);
     }
 }

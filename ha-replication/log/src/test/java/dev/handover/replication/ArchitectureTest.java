@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
     private static final String PROTOCOL = "dev.handover.replication.protocol..";
-    private final JavaClasses classes = HouseRules.productionClasses();
+    private final JavaClasses classes = HouseRules.ownClasses();
 
     @Test
     void shouldKeepTheRulesOfTheHouse() {

@@ -6,6 +6,6 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
     @Test
     void shouldKeepTheRulesOfTheHouse() {
-        HouseRules.check(HouseRules.exampleClasses());
+        HouseRules.check(HouseRules.ownClasses());
     }
 }

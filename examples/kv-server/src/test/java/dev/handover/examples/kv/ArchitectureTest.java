@@ -7,7 +7,7 @@ import dev.handover.HouseRules;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
-    private static final JavaClasses CLASSES = HouseRules.exampleClasses();
+    private static final JavaClasses CLASSES = HouseRules.ownClasses();
 
     @Test
     void shouldKeepTheRulesOfTheHouse() {
