@@ -77,6 +77,9 @@
     <handover.test.processors>8</handover.test.processors>
     <!-- JVMs that run unit tests side by side: more than one where they mostly wait. -->
     <handover.test.jvms>1</handover.test.jvms>
+    <!-- A module whose tests wait only in the other tiers sets a lower number for the first one. -->
+    <handover.test.first.jvms>${handover.test.jvms}</handover.test.first.jvms>
+    <handover.test.forks>${handover.test.first.jvms}</handover.test.forks>
     <!-- The tier, the tags of its *Test and *IT classes, and whether they repeat everything. See docs/testing.md. -->
     <handover.test.tier>first</handover.test.tier>
     <handover.test.groups/>
@@ -341,7 +344,7 @@
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <enableOutErrElements>false</enableOutErrElements>
-            <forkCount>${handover.test.jvms}</forkCount>
+            <forkCount>${handover.test.forks}</forkCount>
             <groups>${handover.test.groups}</groups>
             <excludedGroups>${handover.test.excluded}</excludedGroups>
             <environmentVariables>
@@ -536,14 +539,6 @@
             <endWithNewline/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -637,6 +632,9 @@
           <name>!maven.test.skip</name>
         </property>
       </activation>
+      <modules>
+        <module>format.xml</module>
+      </modules>
       <properties>
         <spotless.check.skip>false</spotless.check.skip>
       </properties>
@@ -676,16 +674,37 @@
                 <execution>
                   <id>default-testCompile</id>
                   <configuration>
+                    <!-- This compiler loads Error Prone once. As a plugin of javac, it is loaded anew for each module, which
+                         takes seconds; but only the plugin can use NullAway. -->
+                    <compilerId>javac-with-errorprone</compilerId>
+                    <proc>none</proc>
+                    <annotationProcessorPaths combine.self="override"/>
                     <compilerArgs combine.self="override">
                       <arg>-parameters</arg>
                       <arg>-Xlint:all,-processing,-classfile,-deprecation</arg> <!-- what is deprecated is tested, too -->
                       <arg>-XDcompilePolicy=simple</arg>
                       <arg>--should-stop=ifError=FLOW</arg>
-                      <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -XepDisableAllWarnings -Xep:MissingOverride:ERROR -Xep:DefaultCharset:ERROR -Xep:UnusedMethod:ERROR</arg>
+                      <arg>-XepExcludedPaths:.*/target/generated-(test-)?sources/.*</arg>
+                      <arg>-XepDisableAllWarnings</arg>
+                      <arg>-Xep:MissingOverride:ERROR</arg>
+                      <arg>-Xep:DefaultCharset:ERROR</arg>
+                      <arg>-Xep:UnusedMethod:ERROR</arg>
                     </compilerArgs>
                   </configuration>
                 </execution>
               </executions>
+              <dependencies>
+                <dependency>
+                  <groupId>org.codehaus.plexus</groupId>
+                  <artifactId>plexus-compiler-javac-errorprone</artifactId>
+                  <version>2.15.0</version> <!-- that of the other compilers of maven-compiler-plugin -->
+                </dependency>
+                <dependency>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </dependency>
+              </dependencies>
             </plugin>
           </plugins>
         </pluginManagement>
@@ -697,7 +716,8 @@
       <properties>
         <handover.test.tier>system</handover.test.tier>
         <handover.prerequisites.phase>validate</handover.prerequisites.phase>
-        <handover.test.groups>system</handover.test.groups>
+        <handover.test.groups>system | sampled</handover.test.groups>
+        <handover.test.forks>${handover.test.jvms}</handover.test.forks>
         <handover.test.excluded>long,mutation</handover.test.excluded>
         <handover.it.skip>${skipTests}</handover.it.skip>
         <spotless.check.skip>true</spotless.check.skip>
@@ -709,7 +729,8 @@
       <properties>
         <handover.test.tier>system</handover.test.tier>
         <handover.prerequisites.phase>validate</handover.prerequisites.phase>
-        <handover.test.groups>system</handover.test.groups>
+        <handover.test.groups>system | sampled</handover.test.groups>
+        <handover.test.forks>${handover.test.jvms}</handover.test.forks>
         <handover.test.excluded>long,mutation</handover.test.excluded>
         <handover.it.skip>${skipTests}</handover.it.skip>
         <spotless.check.skip>true</spotless.check.skip>
@@ -724,7 +745,8 @@
         <handover.it.skip>${skipTests}</handover.it.skip>
         <handover.it.groups>long | repeated</handover.it.groups>
         <handover.it.excluded/>
-        <handover.test.groups>long | repeated | none()</handover.test.groups>
+        <handover.test.groups>long | repeated | sampled | none()</handover.test.groups>
+        <handover.test.forks>${handover.test.jvms}</handover.test.forks>
         <handover.test.excluded/>
         <handover.test.long>true</handover.test.long>
         <spotless.check.skip>true</spotless.check.skip>

@@ -15,6 +15,7 @@
 
   <properties>
     <handover.test.jvms>4</handover.test.jvms>
+    <handover.test.first.jvms>1</handover.test.first.jvms>
   </properties>
 
   <dependencies>

@@ -15,6 +15,7 @@
 
   <properties>
     <handover.test.jvms>3</handover.test.jvms>
+    <handover.test.first.jvms>2</handover.test.first.jvms>
   </properties>
 
   <dependencies>
