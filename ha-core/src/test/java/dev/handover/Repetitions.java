@@ -2,16 +2,26 @@ package dev.handover;
 
 /**
  * How often a test repeats something: a few times in its own tier, and fully with {@code mvn verify -Plong}. A test
- * that calls {@link #of} has the tag {@value #TAG}, so that it runs in both.
+ * that calls {@link #of(int, int)} has the tag {@value #TAG}, so that it runs in both.
  */
 public final class Repetitions {
 
     public static final String TAG = "repeated";
 
+    /** The tag of a test that runs in all three tiers, and calls {@link #of(int, int, int)}. */
+    public static final String SAMPLED = "sampled";
+
     private Repetitions() {}
 
     public static int of(int ordinary, int all) {
         return Boolean.getBoolean("handover.test.long") ? all : ordinary;
+    }
+
+    /**
+     * Returns the number for the first tier, the system tier or the long one. The test has the tag {@value #SAMPLED}.
+     */
+    public static int of(int first, int system, int all) {
+        return of(Tier.SYSTEM.equals(System.getProperty("handover.test.tier")) ? system : first, all);
     }
 
     /**

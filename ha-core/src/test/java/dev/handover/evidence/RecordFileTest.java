@@ -3,6 +3,7 @@ package dev.handover.evidence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +31,7 @@ class RecordFileTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldKeepTheNewestRecordsInAWholeChain() throws Exception {
         Checkpoint last = null;
         for (int i = 1; i <= 300; i++) {

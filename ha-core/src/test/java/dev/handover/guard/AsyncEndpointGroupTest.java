@@ -2,6 +2,7 @@ package dev.handover.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.SampledTries;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -192,6 +193,7 @@ class AsyncEndpointGroupTest {
     }
 
     @Property(tries = 150)
+    @SampledTries
     void shouldNeverLeaveOutMoreThanTheShareNorTheLastOne(
             @ForAll long seed,
             @ForAll @IntRange(min = 1, max = 7) int endpoints,
@@ -236,6 +238,7 @@ class AsyncEndpointGroupTest {
     }
 
     @Property(tries = 100)
+    @SampledTries
     void shouldLeakNothingWhateverHappens(@ForAll long seed) {
         Random random = new Random(seed);
         EndpointGroup<Fake> group = group(g -> g.hedgeAfter(Duration.ofMillis(20))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.Registration;
+import dev.handover.Tier;
 import dev.handover.TransferRefusedException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -64,6 +66,7 @@ class LeaderTaskRunnerTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldOfferTheLeadershipAfterAFewFailuresInARow() throws Exception {
         AtomicInteger runs = new AtomicInteger();
         try (LeaderTaskRunner runner = new LeaderTaskRunner(
@@ -89,6 +92,7 @@ class LeaderTaskRunnerTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldAskAgainWhenNobodyElseWasThere() throws Exception {
         source.answer = CompletableFuture.failedFuture(new TransferRefusedException("there is no other candidate"));
         try (LeaderTaskRunner runner = new LeaderTaskRunner(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.Registration;
+import dev.handover.Tier;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -12,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -99,6 +101,7 @@ class TimersTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldLeaveNothingOfTheThreadThatNeededItFirst() throws Exception {
         InheritableThreadLocal<String> user = new InheritableThreadLocal<>();
         AtomicReference<Thread> worker = new AtomicReference<>();

@@ -91,6 +91,7 @@ class LivenessTlsTest {
 
     /** Such as a bundle that is just being renewed. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldOutliveAFailureOfTheApplicationsCertificates() throws Exception {
         AtomicInteger asked = new AtomicInteger();
         Supplier<SSLContext> failsFirst = () -> {

@@ -33,6 +33,7 @@ class OwnClientTest {
     /** The smoke test of the first tier. All other tests that run ZooKeeper are system tests. */
     @Test
     @Timeout(60)
+    @Tag(Tier.SYSTEM)
     void shouldLeadAndGiveItsSessionBack() throws Exception {
         try (EmbeddedZooKeeper zooKeeper =
                 EmbeddedZooKeeper.builder().dataDirectory(directory).start()) {

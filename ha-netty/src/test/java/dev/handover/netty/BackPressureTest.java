@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.Message.Ack;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,13 +27,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BackPressureTest {
     private static final NodeId S = NodeId.of("s");
     private static final long LIMIT = 4 << 20;
-    /** What the kernel may take on both sides of a connection over the loopback interface (net.ipv4.tcp_wmem, tcp_rmem). */
+    /**
+     * What the kernel may take on both sides of a connection over the loopback interface (net.ipv4.tcp_wmem, tcp_rmem).
+     */
     private static final long KERNEL = 64 << 20;
     /** Encoded ahead of the socket, in buffers that the pool may have rounded up. */
     private static final long ENCODED = 8 << 20;
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag(Tier.SYSTEM)
     void shouldRefuseToSendWhenTooMuchWaitsAndGoOnWhenThePeerReads(boolean epoll) throws Exception {
         try (Node a = Node.start("a", epoll, 0, s -> s.maxFrameBytes(1 << 20)
                         .maxQueuedBytes(LIMIT)
@@ -61,6 +66,7 @@ class BackPressureTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag(Tier.SYSTEM)
     void shouldCountSmallMessagesWithWhatTheyTakeInMemory(boolean epoll) throws Exception {
         try (Node a = Node.start("a", epoll, 0, s -> s.maxFrameBytes(4096)
                         .maxQueuedBytes(64 << 10)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.replication.protocol.Message.Goodbye;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.EventLoop;
@@ -20,6 +21,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +67,7 @@ class CloseTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldForgetANameThatIsFoundWhenTheLoopIsGone() throws Exception {
         EventLoop loop = Backend.NIO.newLoop(new LoopThread("late-transport"));
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
@@ -108,6 +111,7 @@ class CloseTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag(Tier.SYSTEM)
     void shouldKeepListeningUntilAllConnectionsAreClosed(boolean epoll) throws Exception {
         try (Node node = Node.start("a", epoll, 0, s -> s.closeTimeout(Duration.ofMillis(700)));
                 Stranger s = new Stranger(node.address())) {
@@ -131,6 +135,7 @@ class CloseTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag(Tier.SYSTEM)
     void shouldListenOnTheSamePortAgainAtOnce(boolean epoll) throws Exception {
         try (Node peer = Node.start("peer", epoll)) {
             int port = 0;

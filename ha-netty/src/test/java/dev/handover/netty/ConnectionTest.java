@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
+import dev.handover.Tier;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message.Ack;
 import dev.handover.replication.protocol.Message.Append;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -82,6 +84,7 @@ class ConnectionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag(Tier.SYSTEM)
     void shouldKeepExactlyOneConnectionWhenDialsCross(boolean epoll) throws Exception {
         for (int round = 0; round < 30; round++) {
             try (Node a = Node.start("a", epoll);
@@ -162,6 +165,7 @@ class ConnectionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag(Tier.SYSTEM)
     void shouldKeepDialsOutOfTheTakeOverFromAPeerThatHasDied(boolean epoll) throws Exception {
         Duration longest = Duration.ofMillis(800);
         try (Node a = Node.start("a", epoll, 0, s -> s.redial(Duration.ofMillis(1), longest));
@@ -178,6 +182,7 @@ class ConnectionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag(Tier.SYSTEM)
     void shouldNotCallAnUnreachablePeerRefused(boolean epoll) throws Exception {
         NodeId b = NodeId.of("b");
         NodeId d = NodeId.of("d");

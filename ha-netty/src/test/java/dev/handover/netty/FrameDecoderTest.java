@@ -3,6 +3,7 @@ package dev.handover.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.SampledTries;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -26,6 +27,7 @@ class FrameDecoderTest {
     }
 
     @Property
+    @SampledTries
     void shouldCutFramesWhereverTheStreamIsCut(@ForAll @Size(max = 10) List<byte[]> bodies, @ForAll Random random) {
         EmbeddedChannel channel = channel(1 << 20);
         ByteBuf stream = Unpooled.buffer();
@@ -45,6 +47,7 @@ class FrameDecoderTest {
     }
 
     @Property(tries = 3000)
+    @SampledTries
     void shouldGiveFramesOrATypedErrorForAnyBytes(@ForAll byte[] bytes) {
         EmbeddedChannel channel = channel(64);
         try {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.SampledTries;
 import dev.handover.replication.transport.Hello;
 import dev.handover.replication.transport.Hello.GroupIdentity;
 import io.netty.buffer.ByteBuf;
@@ -41,6 +42,7 @@ class GreetingTest {
     }
 
     @Property
+    @SampledTries
     void shouldReadWhatItWrote(@ForAll("hellos") Hello hello) throws WireFormatException {
         Greeting read = Greeting.decode(new WireReader(Unpooled.wrappedBuffer(encoded(hello))));
         assertThat(read.hello()).isEqualTo(hello);
@@ -49,6 +51,7 @@ class GreetingTest {
     }
 
     @Property(tries = 3000, edgeCases = EdgeCasesMode.NONE)
+    @SampledTries
     void shouldGiveAGreetingOrATypedError(@ForAll("hellos") Hello hello, @ForAll Random random) {
         byte[] bytes = MessageCodecTest.mutated(encoded(hello), random);
         try {

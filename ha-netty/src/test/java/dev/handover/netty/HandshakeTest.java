@@ -256,6 +256,7 @@ class HandshakeTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldReplaceAProcessThatHasFallenSilent() throws Exception {
         try (Node a = Node.start("a", true, 0, s -> s.silenceTimeout(Duration.ofSeconds(2)));
                 Stranger silent = new Stranger(a.address())) {
@@ -268,6 +269,7 @@ class HandshakeTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag(Tier.SYSTEM)
     void shouldFindAnotherProcessWithItsOwnId(boolean epoll) throws Exception {
         try (Node a = Node.start("a", epoll, 0, s -> s.handshakeTimeout(Duration.ofSeconds(1)));
                 Node twin = Node.start("a", epoll);
@@ -402,6 +404,7 @@ class HandshakeTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag(Tier.SYSTEM)
     void shouldDropAConnectionOnWhichNothingIsHeardAndKeepOneThatIsIdle(boolean epoll) throws Exception {
         try (Node a = Node.start("a", epoll, 0, s -> s.silenceTimeout(Duration.ofSeconds(1)));
                 Node idle = Node.start("i", epoll, 0, s -> s.silenceTimeout(Duration.ofSeconds(1)));

@@ -7,6 +7,7 @@ import com.sun.management.ThreadMXBean;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
+import dev.handover.SampledTries;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.Message.Transferred;
@@ -26,7 +27,10 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
 class MessageCodecTest {
-    /** An entry without a payload takes 53 bytes on the wire and 64 as an object, a reply 13 and 24, each with a reference in a list. */
+    /**
+     * An entry without a payload takes 53 bytes on the wire and 64 as an object, a reply 13 and 24, each with a
+     * reference in a list.
+     */
     private static final long OBJECT_FACTOR = 4;
     /** Reader, exception with its stack trace and text, list. */
     private static final long FIXED_BYTES = 32 << 10;
@@ -46,6 +50,7 @@ class MessageCodecTest {
     }
 
     @Property
+    @SampledTries
     void shouldReadWhatItWrote(@ForAll("messages") Message message) throws WireFormatException {
         byte[] bytes = Messages.encoded(message);
         assertThat(MessageCodec.size(message)).isEqualTo(bytes.length);
@@ -78,6 +83,7 @@ class MessageCodecTest {
     }
 
     @Property
+    @SampledTries
     void shouldRefuseEveryPrefix(@ForAll("messages") Message message, @ForAll Random random) {
         byte[] bytes = Messages.encoded(message);
         byte[] cut = Arrays.copyOf(bytes, random.nextInt(bytes.length));
@@ -86,6 +92,7 @@ class MessageCodecTest {
     }
 
     @Property
+    @SampledTries
     void shouldRefuseTrailingBytes(@ForAll("messages") Message message) {
         byte[] bytes = Messages.encoded(message);
         byte[] longer = Arrays.copyOf(bytes, bytes.length + 1);
@@ -137,11 +144,13 @@ class MessageCodecTest {
     }
 
     @Property(tries = 5000)
+    @SampledTries
     void shouldGiveAMessageOrATypedErrorForAnyBytes(@ForAll("types") int type, @ForAll byte[] bytes) {
         decodeWithinBounds(type, bytes);
     }
 
     @Property(tries = 5000)
+    @SampledTries
     void shouldGiveAMessageOrATypedErrorForMutatedMessages(@ForAll("messages") Message message, @ForAll Random random) {
         byte[] bytes = Messages.encoded(message);
         for (int i = random.nextInt(4); i >= 0; i--) {

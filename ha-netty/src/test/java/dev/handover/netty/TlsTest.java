@@ -71,6 +71,7 @@ class TlsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag(Tier.SYSTEM)
     void shouldCarryMessagesBothWaysInOrderAndToTheLastWhenItCloses(boolean epoll) throws Exception {
         TlsOptions ofFiles = TlsOptions.pem(
                 certificates.pem("b", true), directory.resolve("b.key"), certificates.pem("authority", false));

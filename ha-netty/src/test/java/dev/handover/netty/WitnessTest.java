@@ -127,6 +127,7 @@ class WitnessTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldVoteInPlaceOfAStoppedApplicationAndLeaveItsData() throws Exception {
         String voters = voters("a", "b", "c");
         ReplicatedLog a = application("a", voters);

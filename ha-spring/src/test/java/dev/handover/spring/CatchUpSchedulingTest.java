@@ -75,6 +75,7 @@ class CatchUpSchedulingTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldRunWithoutALeaderIfThatIsAllowed() {
         with(new ApplicationContextRunner(), Jobs.class)
                 .withPropertyValues("handover.allow-unprotected-methods=true")

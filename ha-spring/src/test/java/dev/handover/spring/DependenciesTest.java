@@ -138,6 +138,7 @@ class DependenciesTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldFollowACriticalGuardWithoutANode() {
         withoutNode.withPropertyValues("handover.guards.payments.critical=true").run(context -> {
             ApplicationAvailability availability = context.getBean(ApplicationAvailability.class);

@@ -87,6 +87,7 @@ class HandoverAutoConfigurationTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldNeedNothingElseWithTheEmbeddedZooKeeper() {
         plain.withPropertyValues(
                         "handover.zookeeper.embedded=true",
@@ -139,6 +140,7 @@ class HandoverAutoConfigurationTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldUseTheElectionOfTheApplication() throws Exception {
         LeaderElection own =
                 LeaderElection.builder("127.0.0.1:1", "/own").candidate("own").start();

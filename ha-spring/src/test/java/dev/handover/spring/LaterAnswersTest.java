@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.FencedException;
 import dev.handover.NotLeaderException;
+import dev.handover.Tier;
 import dev.handover.fencing.FencingGuard;
 import dev.handover.fencing.InMemoryFence;
 import dev.handover.guard.Guard;
@@ -25,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -230,6 +232,7 @@ class LaterAnswersTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldCountWhatBecomesOfAMono() {
         runner.withUserConfiguration(OwnGuard.class).run(context -> {
             Work work = context.getBean(Work.class);
@@ -272,6 +275,7 @@ class LaterAnswersTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldGiveUpAFluxThatHangsAndFreeWhatIsCancelled() {
         runner.withUserConfiguration(OwnGuard.class).run(context -> {
             Work work = context.getBean(Work.class);

@@ -9,6 +9,7 @@ import dev.handover.Await;
 import dev.handover.FencedException;
 import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
+import dev.handover.Tier;
 import dev.handover.fencing.InMemoryFence;
 import dev.handover.fencing.JdbcFence;
 import dev.handover.leadership.Leadership;
@@ -27,6 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -139,6 +141,7 @@ class LeaderOnlyTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldNotRunWhileTheOthersDoNotConfirmThatItLeads() {
         runner().withPropertyValues("handover.failure-timeout=60s", "handover.heartbeat=20s")
                 .run(context -> {

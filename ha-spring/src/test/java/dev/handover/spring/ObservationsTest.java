@@ -8,6 +8,7 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.Command;
 import dev.handover.replication.Consistency;
@@ -34,6 +35,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -238,6 +240,7 @@ class ObservationsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldObserveABlueGreenSwitchAndNotWaitForItsEndWhenClosed() {
         Tracer tracer = new Tracer();
         runner("a", tracer).run(context -> {

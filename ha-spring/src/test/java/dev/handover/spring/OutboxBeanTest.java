@@ -161,6 +161,7 @@ class OutboxBeanTest {
     /** The only instance leads until its end, so it has messages to deliver while its beans are destroyed. */
     @ParameterizedTest
     @ValueSource(classes = {InConstructor.class, AsRegistration.class})
+    @Tag(Tier.SYSTEM)
     void shouldEndBeforeTheSenderIsDestroyedAndContinueAfterARestart(Class<?> wiring) throws Exception {
         instances.start("a", beans(wiring, Mailer.class), ONE_VOTER);
         Memory.inSync(instances.bean("a", ReplicatedLog.class));

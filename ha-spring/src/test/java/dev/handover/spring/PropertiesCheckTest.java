@@ -399,6 +399,7 @@ class PropertiesCheckTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldTakeAConnectStringInEverySpelling() {
         String[][] spellings = {
             {"handover.zookeeper.connect-string=127.0.0.1:1,127.0.0.1:2/shop"},

@@ -114,6 +114,7 @@ class SecondSiteTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldAskForARestartAfterGivingWay() {
         secondSite().run(context -> {
             ApplicationAvailability availability = context.getBean(ApplicationAvailability.class);

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.ReplicaClosedException;
+import dev.handover.Tier;
 import dev.handover.archive.ArchiveStatus;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.replication.Consistency;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -61,6 +63,7 @@ class SharedRehearsalTest {
 
     @Test
     @Timeout(120)
+    @Tag(Tier.SYSTEM)
     void shouldRestoreBothAndNeitherGrantNorDeliver(CapturedOutput output) throws Exception {
         Path archive = Files.createDirectory(directory.resolve("archive"));
         try (Memory memory = new Memory(directory)) {

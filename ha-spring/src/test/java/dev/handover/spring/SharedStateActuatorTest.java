@@ -3,6 +3,7 @@ package dev.handover.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import dev.handover.Tier;
 import dev.handover.metrics.HandoverMetrics;
 import dev.handover.ops.OpsModel;
 import dev.handover.replication.ReplicatedLog;
@@ -11,6 +12,7 @@ import dev.handover.shared.SharedState;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +22,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 @Timeout(120)
 class SharedStateActuatorTest {
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldShowSharedStateWithoutFurtherSettings(@TempDir Path directory) {
         try (Memory memory = new Memory(directory)) {
             memory.runner("a")

@@ -127,6 +127,7 @@ class SharedStateBeanTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldServeConstructorsAtTheFirstStartAndBeansThatAreDestroyed() throws Exception {
         CountDownLatch begun = new CountDownLatch(1);
         var visitor = beans(Visitor.class).andThen(context -> context.registerBean(CountDownLatch.class, () -> begun));
@@ -211,6 +212,7 @@ class SharedStateBeanTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldDecideWhereRequestsGoOnlyIfThereIsNothingElse() {
         assertThat(components(instances.start("a", beans(Prices.class), ONE_VOTER), "handoverLeaderHealthContributor"))
                 .containsExactly("shared");

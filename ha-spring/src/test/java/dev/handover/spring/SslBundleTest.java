@@ -109,6 +109,7 @@ class SslBundleTest {
 
     @Test
     @Timeout(120)
+    @Tag(Tier.SYSTEM)
     void shouldWatchCandidatesOverTls() throws Exception {
         int port = FreePort.next();
         List<String> election = bundle("a");

@@ -2,6 +2,8 @@ package dev.handover.spring;
 
 import dev.handover.Await;
 import dev.handover.NotLeaderException;
+import dev.handover.Tier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
@@ -31,6 +33,7 @@ class WebFluxSliceTest {
     private WebTestClient client;
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldAnswerAsTheApplicationDoes() {
         client.mutate()
                 .responseTimeout(Await.LIMIT)

@@ -181,6 +181,7 @@ class ZooKeeperBundleTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldWriteAgainWhatWasSweptAway() throws Exception {
         DefaultSslBundleRegistry all = new DefaultSslBundleRegistry("zk", trusting("ca"));
         try (ZooKeeperBundle bundle = new ZooKeeperBundle(

@@ -348,6 +348,7 @@ class AdminTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldShowConfigurationAndRecoverTheLastCopyAfterConfirmation() throws Exception {
         ReplicaId lost = new ReplicaId(NodeId.of("a"), new UUID(1, 1));
         GroupId group = GroupId.of("orders");

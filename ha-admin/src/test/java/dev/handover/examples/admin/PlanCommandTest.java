@@ -102,6 +102,7 @@ class PlanCommandTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldSayPlainlyThatThereIsNoArchive() throws Exception {
         List<String> store = List.of("--voters", TestNodes.voters("a"));
         try (PlannedCluster cluster = new PlannedCluster(directory, store, false, "orders")) {

@@ -34,6 +34,7 @@ class PlanSitesTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldDescribeEachSiteAndPreferTheCopyOfTheOther() throws Exception {
         try (PlannedCluster first = site(0, "a");
                 PlannedCluster second = site(1, "b")) {
@@ -79,6 +80,7 @@ class PlanSitesTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldReportASecondSiteThatIsAwayUntilItHasCaughtUp() throws Exception {
         try (RiskyNodes nodes = new RiskyNodes()) {
             Runnable startSecond = () -> nodes.run("b", () -> TestNodes.voter("b", sites[1], directory.resolve("b"))

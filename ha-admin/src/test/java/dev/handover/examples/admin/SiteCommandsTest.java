@@ -33,6 +33,7 @@ class SiteCommandsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldBeginNoNewHistoryUnlessTheOtherSiteWasLost() throws Exception {
         String[] sites = TestNodes.voters("a", "b").split(",", -1);
         String second = sites[1];

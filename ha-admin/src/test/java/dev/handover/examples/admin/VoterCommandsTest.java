@@ -126,6 +126,7 @@ class VoterCommandsTest {
 
     /** A single node that is the only voter, whose group is restored while a witness votes in its place. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldRecoverGroupsWhileAWitnessVotes() throws Exception {
         voters = TestNodes.voters("a");
         Path data = directory.resolve("a");

@@ -3,6 +3,7 @@ package dev.handover.election.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.SampledTries;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -100,6 +101,7 @@ class ConnectStringsTest {
     }
 
     @Property
+    @SampledTries
     void shouldMeanWhatItMeansToZooKeepersClient(@ForAll("wellFormed") String given) {
         assertThat(addresses(ConnectStrings.check(given))).isEqualTo(addresses(given));
         assertThat(new ConnectStringParser(ConnectStrings.check(given)).getChrootPath())
@@ -107,6 +109,7 @@ class ConnectStringsTest {
     }
 
     @Property
+    @SampledTries
     void shouldEitherRefuseByNameOrGiveWhatCanBeDialled(@ForAll("anything") String given) {
         String checked;
         try {

@@ -9,6 +9,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Repetitions;
 import dev.handover.ReplicaId;
+import dev.handover.SampledTries;
 import dev.handover.coordination.Member;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -132,6 +133,7 @@ class ContentTest {
     }
 
     @Property
+    @SampledTries
     void shouldReadEveryConfigurationThatItWrites(@ForAll("configurations") Configuration configuration)
             throws Exception {
         assertThat(ConfigurationCodec.decode(ConfigurationCodec.encode(configuration)))
@@ -139,12 +141,14 @@ class ContentTest {
     }
 
     @Property
+    @SampledTries
     void shouldReadEveryMemberThatItWrites(@ForAll("members") Member member, @ForAll Random random) throws Exception {
         Announcement announcement = new Announcement(new UUID(random.nextLong(), random.nextLong()), member);
         assertThat(Announcement.decode(announcement.encode())).isEqualTo(announcement);
     }
 
     @Property
+    @SampledTries
     void shouldReadEveryBootThatItWrites(
             @ForAll @LongRange(min = 1) long counter, @ForAll @LongRange(min = 0) long previous, @ForAll Random random)
             throws Exception {
@@ -153,6 +157,7 @@ class ContentTest {
     }
 
     @Property(tries = 5000)
+    @SampledTries
     @Tag(Repetitions.TAG)
     @AddLifecycleHook(FewerTries.class)
     void shouldGiveAValueOrATypedErrorForMutatedBytes(
@@ -179,6 +184,7 @@ class ContentTest {
     }
 
     @Property
+    @SampledTries
     void shouldGiveATypedErrorForArbitraryBytes(@ForAll byte[] bytes) throws Exception {
         valueOrTypedError(() -> ConfigurationCodec.decode(bytes) != null);
         valueOrTypedError(() -> Announcement.decode(bytes) != null);

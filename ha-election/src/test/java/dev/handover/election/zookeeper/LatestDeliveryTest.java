@@ -2,11 +2,13 @@ package dev.handover.election.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Tier;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -44,6 +46,7 @@ class LatestDeliveryTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldDeliverOneAtATimeAndTheLastOneWhenManyThreadsOffer() throws Exception {
         for (int round = 0; round < 20; round++) {
             List<Long> seen = Collections.synchronizedList(new ArrayList<>());

@@ -2,6 +2,7 @@ package dev.handover.election.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Tier;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.util.List;
@@ -10,6 +11,7 @@ import javax.security.auth.login.Configuration;
 import org.apache.zookeeper.Version;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,6 +25,7 @@ class NameServerTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldPrepareSaslOnlyWhereItIsConfigured() throws Exception {
         assertThat(asksForNames(new ZKClientConfig())).isFalse();
         ZKClientConfig explicit = new ZKClientConfig();

@@ -253,6 +253,7 @@ class LeaderProxyTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldReadNoFasterThanTheOtherSideTakesIt() throws Exception {
         Server a = keep(new Server());
         route.set(a);

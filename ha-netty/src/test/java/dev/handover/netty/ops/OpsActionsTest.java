@@ -127,6 +127,7 @@ class OpsActionsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldSwitchApproveAndTakeBackForWhoKnowsTheTokenAndConfirms() throws Exception {
         assertThat(act("switch", "shop", "green", "shop", false).statusCode()).isEqualTo(401);
         assertThat(act("switch", "shop", "green", "sho", true).body()).contains("not confirmed");
@@ -164,6 +165,7 @@ class OpsActionsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldDrainPartitionsAndLetThemComeBack() throws Exception {
         Partitions a = partitions(nodes.a);
         Partitions b = partitions(nodes.b);
@@ -195,6 +197,7 @@ class OpsActionsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldSayAtOnceThatNothingCanBeGivenAway() throws Exception {
         green.close();
         nodes.logB.close();
@@ -328,6 +331,7 @@ class OpsActionsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldPauseAnElectionForATimeAndResumeIt() throws Exception {
         Billing billing = new Billing();
         Registration shown = nodes.modelA.election("billing", billing);

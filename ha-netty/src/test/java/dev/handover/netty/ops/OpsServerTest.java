@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.Registration;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.guard.BreakerSettings;
 import dev.handover.guard.EndpointGroup;
 import dev.handover.guard.Guard;
@@ -41,6 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -133,6 +135,7 @@ class OpsServerTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldOfferActionsOnlyWithAToken() throws Exception {
         assertThat(get(a, "/status.json").body()).contains("\"actions\":[{\"name\":");
         assertThat(get(b, "/status.json").body()).contains("\"actions\":[]");
@@ -206,6 +209,7 @@ class OpsServerTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldShowGuardsAndEndpointsAsTheyChange() throws Exception {
         GuardRegistry guards = GuardRegistry.create();
         Guard stock = Guard.named("stock")

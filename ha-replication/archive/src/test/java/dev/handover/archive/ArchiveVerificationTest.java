@@ -2,6 +2,7 @@ package dev.handover.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Tier;
 import dev.handover.archive.ArchiveVerification.Finding;
 import dev.handover.archive.ArchiveVerification.Problem;
 import dev.handover.archive.ArchiveVerification.Report;
@@ -15,6 +16,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ArchiveVerificationTest {
@@ -114,6 +116,7 @@ class ArchiveVerificationTest {
 
     /** For each kind of object, with and without the key: what was done to it is found, and the object is named. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldNameEveryObjectThatWasChangedLostOrExchanged() throws IOException {
         for (int seed = 0; seed < 150; seed++) {
             Random random = new Random(seed);

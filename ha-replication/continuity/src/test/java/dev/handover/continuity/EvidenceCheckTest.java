@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Repetitions;
 import dev.handover.continuity.internal.audit.AuditRecord;
 import dev.handover.continuity.internal.audit.AuditTrail;
 import dev.handover.continuity.internal.audit.Failover;
@@ -28,6 +29,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,14 +94,15 @@ class EvidenceCheckTest {
      * Each of them names the first record concerned: a changed character, a removed, moved or repeated record, a cut.
      */
     @Test
-    void shouldNameTheFirstRecordOfAThousandEdits() {
+    @Tag(Repetitions.SAMPLED)
+    void shouldNameTheFirstRecordOfEachEdit() {
         Random random = new Random(SEED);
         AuditTrail trail = trail(RECORDS, key);
         String checkpoint = trail.checkpoint().toString();
         List<String> whole = trail.export().lines().toList();
         assertThat(EvidenceCheck.of(trail.export(), checkpoint, keys).finding()).isEmpty();
 
-        for (int edit = 0; edit < 1000; edit++) {
+        for (int edit = 0; edit < Repetitions.of(120, 1000, 1000); edit++) {
             List<String> lines = new ArrayList<>(whole);
             int at = random.nextInt(RECORDS);
             int kind = edit % 6;

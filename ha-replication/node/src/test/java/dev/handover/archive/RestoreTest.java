@@ -12,6 +12,7 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.StaleReadException;
 import dev.handover.TestEnvironment;
+import dev.handover.Tier;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveManifest.Gap;
 import dev.handover.coordination.ConfigurationStore;
@@ -43,6 +44,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -491,6 +493,7 @@ class RestoreTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldBeRepeatedAfterItWasInterruptedAnywhere() throws Exception {
         RestoreTestArchive archive = archive();
         for (int round = 0; round < 5; round++) {
@@ -535,6 +538,7 @@ class RestoreTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldGoOnWhenObjectsAreMergedTheStoreFailsOrOneOfSeveralIsDamaged() throws Exception {
         RestoreTestArchive archive = archive();
         archive.log(15, 52);
@@ -561,6 +565,7 @@ class RestoreTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldNameTheObjectAndTheLastStateBeforeAnEntryThatCannotBeRead() throws Exception {
         RestoreTestArchive archive = archive();
         Stored log = archive.stored.get(6);

@@ -114,6 +114,7 @@ class HangingStoreTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldGiveUpWhatMakesNoProgress() throws Exception {
         TimeLimitedStore limited = new TimeLimitedStore(Environment.SYSTEM, new Hanging(), "test", 50_000_000);
         assertThat(limited.putIfAbsent("a", new ByteArrayInputStream(new byte[9])))

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.archive.rehearsal.Rehearsal;
 import dev.handover.replication.Command;
 import dev.handover.replication.HaNode;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -25,6 +27,7 @@ class LonelyNodeTest {
 
     /** What an application does with it, it does on empty groups: none of that may count as leading. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldGiveApplicationsANodeThatNeverLeads() throws Exception {
         List<String> work = new CopyOnWriteArrayList<>();
         try (HaNode node = Rehearsal.lonelyNode(NodeId.of("a"))) {

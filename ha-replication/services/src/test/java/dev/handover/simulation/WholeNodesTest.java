@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Timeout;
 class WholeNodesTest {
 
     @Test
-    @Tag(Repetitions.TAG)
+    @Tag(Repetitions.SAMPLED)
     @Timeout(86_400)
     void shouldKeepThePromisesOfTheManual() {
         Long only = Long.getLong("nodes.seed");
         long first = only != null ? only : Long.getLong("nodes.first", Math.floorMod(Repetitions.seed(), 1L << 40));
-        long seeds = only != null ? 1 : Long.getLong("nodes.seeds", Repetitions.of(60, 2000));
+        long seeds = only != null ? 1 : Long.getLong("nodes.seeds", Repetitions.of(15, 300, 2000));
         List<String> failures = new ArrayList<>();
         Counts counts = new Counts();
         long steps = 0;
@@ -46,8 +46,9 @@ class WholeNodesTest {
     }
 
     @Test
+    @Tag(Repetitions.SAMPLED)
     void shouldGiveTheSameTranscriptForTheSameSeed() {
-        for (long seed = 1; seed <= 4; seed++) {
+        for (long seed = 1; seed <= Repetitions.of(2, 4, 4); seed++) {
             Result one = Runs.run(seed);
             Result other = Runs.run(seed);
 

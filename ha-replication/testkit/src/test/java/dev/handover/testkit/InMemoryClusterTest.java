@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Repetitions;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.replication.Command;
 import dev.handover.replication.StateMachine;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +89,7 @@ class InMemoryClusterTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag(Tier.SYSTEM)
     void shouldReplaceALeaderThatIsCutOff(boolean simulated) throws Exception {
         start(simulated);
         cluster.isolate("node-1");
@@ -102,6 +105,7 @@ class InMemoryClusterTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag(Tier.SYSTEM)
     void shouldReplaceAPausedLeaderThatStillBelievesToLead(boolean simulated) throws Exception {
         start(simulated);
         cluster.pause("node-1");

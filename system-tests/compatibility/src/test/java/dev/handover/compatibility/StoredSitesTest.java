@@ -41,6 +41,7 @@ class StoredSitesTest {
     Path directory;
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldOpenWhatTheReleaseHasStored() throws Exception {
         SparseArchive.unpack(release.file("stored-sites.zip"), directory);
         String[] promised =

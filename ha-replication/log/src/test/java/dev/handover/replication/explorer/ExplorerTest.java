@@ -13,12 +13,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * All interleavings of small worlds, see {@link Scenario#ALL}. {@code explore.states} bounds each search (default 5,000; 20,000 with {@code -Plong}); {@code explore.depth} and {@code explore.seconds} bound it
- * instead; {@code explore.scenario} names the only one.
+ * All interleavings of small worlds, see {@link Scenario#ALL}. {@code explore.states} bounds each search (default
+ * 1,000; 5,000 with {@code -Psystem}, 20,000 with {@code -Plong}); {@code explore.depth} and {@code explore.seconds}
+ * bound it instead; {@code explore.scenario} names the only one.
  */
 class ExplorerTest {
     @Test
-    @Tag(Repetitions.TAG)
+    @Tag(Repetitions.SAMPLED)
     @Timeout(36_000)
     void shouldKeepAllInvariantsInAllInterleavings() {
         List<Explorer.Result> violated = new ArrayList<>();

@@ -2,9 +2,11 @@ package dev.handover.replication.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LinearizabilityTest {
@@ -82,6 +84,7 @@ class LinearizabilityTest {
 
     /** The limits are 6 and 20 configurations for each operation: the search must not try all orders. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldCheckALongHistoryWithUnknownOperations() {
         SplittableRandom random = new SplittableRandom(5);
         List<Operation<Input, Integer>> history = new ArrayList<>();

@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Timeout;
 class RegisterSimulationTest {
     /** Another number of histories, or one: {@code -Dregister.seeds=N}, {@code -Dregister.seed=S}. */
     @Test
-    @Tag(Repetitions.TAG)
+    @Tag(Repetitions.SAMPLED)
     @Timeout(7200)
     void shouldKeepEveryRegisterLinearizableWhateverFails() {
         long one = Long.getLong("register.seed", 0);
         long first = one != 0 ? one : Long.getLong("register.first", 1);
-        long seeds = one != 0 ? 1 : Long.getLong("register.seeds", Repetitions.of(100, 3000));
+        long seeds = one != 0 ? 1 : Long.getLong("register.seeds", Repetitions.of(15, 100, 3000));
         Map<String, Integer> counts = new TreeMap<>();
         for (long seed = first; seed < first + seeds; seed++) {
             RegisterWorld world = new RegisterWorld(seed);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.NodeId;
 import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.replication.protocol.Event;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +16,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Who leads in the end when somebody is preferred, unwell or without room (R23, R15), in worlds in which nothing goes wrong but what the test does; clients write all the time. Only worlds in
- * which a failure time-out is long compared with the store's answers and short enough to be simulated many times.
+ * Who leads in the end when somebody is preferred, unwell or without room (R23, R15), in worlds in which nothing goes
+ * wrong but what the test does; clients write all the time. Only worlds in which a failure time-out is long compared
+ * with the store's answers and short enough to be simulated many times.
  */
 @Tag(Repetitions.TAG)
 class PreferredLeaderStressTest {
@@ -161,6 +163,7 @@ class PreferredLeaderStressTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldGiveAPreferredOneThatFailsEachTimeTheLeadershipMoreAndMoreSeldom() {
         for (Simulation world : worlds(2, p -> p.replicas == 2 && p.minInSync == 1)) {
             SimReplica giver = InSyncStressTest.leader(world);

@@ -8,6 +8,7 @@ import static dev.handover.replication.simulator.PreferredLeaderStressTest.world
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.replication.protocol.Event;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -139,6 +140,7 @@ class ReadyLeaderStressTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldChangeMoreAndMoreSeldomWhenEveryLeaderStandsStillAtFirst() {
         for (Simulation world : worlds(2, p -> p.replicas == 2 && isQuick(p))) {
             int changes = 0;

@@ -2,10 +2,15 @@ package dev.handover.replication.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Tier;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Worlds in which something was found once. A world is what its seed makes of the simulator of the day, so each has a unit test of its own, too, where that could be had. */
+/**
+ * Worlds in which something was found once. A world is what its seed makes of the simulator of the day, so each has a
+ * unit test of its own, too, where that could be had.
+ */
 class SimulatorRegressionTest {
     private record Found(long seed, long steps, boolean spare, String what) {
         Found(long seed, long steps, String what) {
@@ -34,6 +39,7 @@ class SimulatorRegressionTest {
                     "entries that were refused before a snapshot counted as in transit for ever (I13)"));
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldNotFindAgainWhatWasFoundOnce() {
         for (Found found : FOUND) {
             Simulation.Result result = Simulation.run(

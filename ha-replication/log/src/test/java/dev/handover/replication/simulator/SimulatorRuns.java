@@ -15,8 +15,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Many seeds, on all cores. System properties: {@code sim.seeds} how many (500; 2000 with {@code -Plong}), {@code sim.steps} steps of each (2000), {@code sim.first} the first one
- * (1), {@code sim.seed} only this one, {@code sim.failures} stop after so many failures (5).
+ * Many seeds, on all cores. System properties: {@code sim.seeds} how many (500; 2000 with {@code -Plong}), {@code
+ * sim.steps} steps of each (2000), {@code sim.first} the first one (1), {@code sim.seed} only this one, {@code
+ * sim.failures} stop after so many failures (5).
  */
 final class SimulatorRuns {
     private static final int SHOWN = 200;
@@ -51,7 +52,7 @@ final class SimulatorRuns {
         Long one = Long.getLong("sim.seed");
         return new SimulatorRuns(
                 one == null ? Long.getLong("sim.first", 1) : one,
-                one == null ? Long.getLong("sim.seeds", Repetitions.of(500, 2000)) : 1,
+                one == null ? Long.getLong("sim.seeds", Repetitions.of(100, 500, 2000)) : 1,
                 Long.getLong("sim.steps", 2000),
                 Integer.getInteger("sim.failures", 5));
     }

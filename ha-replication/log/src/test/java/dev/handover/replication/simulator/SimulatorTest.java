@@ -8,10 +8,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** See {@link SimulatorRuns} for the properties {@code sim.seeds}, {@code sim.steps}, {@code sim.first} and {@code sim.seed}. */
+/**
+ * See {@link SimulatorRuns} for the properties {@code sim.seeds}, {@code sim.steps}, {@code sim.first} and {@code
+ * sim.seed}.
+ */
 class SimulatorTest {
     @Test
-    @Tag(Repetitions.TAG)
+    @Tag(Repetitions.SAMPLED)
     @Timeout(7200)
     void shouldKeepAllInvariantsInAllWorlds() {
         SimulatorRuns runs = SimulatorRuns.fromProperties();

@@ -2,6 +2,7 @@ package dev.handover.replication.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Tier;
 import dev.handover.replication.protocol.SnapshotPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +26,7 @@ class BackgroundIoThrottleTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldLeaveASlowDiskAloneForTwoThirdsOfTheTime(@TempDir Path directory) throws IOException {
         SlowDisk disk = new SlowDisk();
         try (SegmentedLog log = LogFixture.open(directory, disk);

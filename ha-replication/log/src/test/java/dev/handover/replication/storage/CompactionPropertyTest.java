@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.FewerTries;
 import dev.handover.Repetitions;
+import dev.handover.SampledTries;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.RecoveredReplica;
 import dev.handover.replication.protocol.RecoveredReplica.EpochStart;
@@ -26,11 +27,15 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
 
-/** A log with snapshots, of which the beginning is dropped, beside its history; power fails at any operation of the disk. */
+/**
+ * A log with snapshots, of which the beginning is dropped, beside its history; power fails at any operation of the
+ * disk.
+ */
 class CompactionPropertyTest {
     private static final UUID LINEAGE = new UUID(1, 2);
 
     @Property(tries = 100)
+    @SampledTries
     @Tag(Repetitions.TAG)
     @AddLifecycleHook(FewerTries.class)
     void shouldStartWithSnapshotAndLogThatConnectWhereverPowerFails(@ForAll Random random) throws IOException {

@@ -4,11 +4,13 @@ import static dev.handover.replication.storage.LogFixture.entry;
 import static dev.handover.replication.storage.LogFixture.open;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Tier;
 import dev.handover.replication.protocol.LogEntry;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +19,7 @@ class LogMarginTest {
     private static final long INEXACT = (64 << 10) + 4096;
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldTellFromWhereOnEntriesTakeSoManyBytes(@TempDir Path directory) throws Exception {
         Random random = new Random(7);
         List<Integer> sizes = new ArrayList<>();

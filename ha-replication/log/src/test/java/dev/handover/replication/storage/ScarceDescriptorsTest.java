@@ -28,6 +28,7 @@ class ScarceDescriptorsTest {
     Path directory;
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldWaitForADescriptorAndGiveUpInTheEnd() throws IOException {
         AtomicInteger attempts = new AtomicInteger();
         Path file = directory.resolve("x");

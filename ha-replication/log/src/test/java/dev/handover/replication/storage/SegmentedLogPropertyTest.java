@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.FewerTries;
 import dev.handover.Repetitions;
+import dev.handover.SampledTries;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.RecoveredReplica;
 import dev.handover.replication.protocol.RecoveredReplica.EpochStart;
@@ -71,6 +72,7 @@ class SegmentedLogPropertyTest {
     }
 
     @Property(tries = 100)
+    @SampledTries
     @Tag(Repetitions.TAG)
     @AddLifecycleHook(FewerTries.class)
     void shouldBehaveAsAList(@ForAll("operations") List<Op> operations) throws IOException {
@@ -109,6 +111,7 @@ class SegmentedLogPropertyTest {
     }
 
     @Property(tries = 150)
+    @SampledTries
     @Tag(Repetitions.TAG)
     @AddLifecycleHook(FewerTries.class)
     void shouldLoseNothingForcedWhenPowerFailsAnywhere(@ForAll("operations") List<Op> operations, @ForAll Random random)

@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.RecoveredReplica;
 import java.io.IOException;
@@ -273,6 +274,7 @@ class SegmentedLogTest {
 
     @Test
     @Tag(Repetitions.TAG)
+    @Tag(Tier.SYSTEM)
     void shouldReadWhileItIsWrittenAndCutAndReadersAreInterrupted() throws Exception {
         AtomicBoolean stop = new AtomicBoolean();
         AtomicLong published = new AtomicLong();

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
+import dev.handover.Tier;
 import dev.handover.replication.protocol.LogEntry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -93,6 +95,7 @@ class SparseSegmentsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldGoOnWhereThereIsRoomInAdvanceOnceItIsForcedForItself() throws Exception {
         log.seal();
         int before = all.size();

@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which processes form a cluster (V14 to V17), in seeded simulations. */
-@Tag(Repetitions.TAG)
+@Tag(Repetitions.SAMPLED)
 class ClusterSimulationTest {
     private static final String VOTERS = "a=h:1,b=h:2,c=h:3";
 
     private static void forEachSeed(Consumer<GateWorld> history) {
-        for (long seed = 1; seed <= Long.getLong("register.seeds", Repetitions.of(10, 300)); seed++) {
+        for (long seed = 1; seed <= Long.getLong("register.seeds", Repetitions.of(3, 10, 300)); seed++) {
             try {
                 history.accept(new GateWorld(seed));
             } catch (RuntimeException | AssertionError e) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.ConfigurationStoreContract;
 import dev.handover.coordination.RecordStore;
@@ -13,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +68,7 @@ class VoterStoreTest extends ConfigurationStoreContract {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldKeepAReplacedVoterUntilTheNextListIsStored() throws Exception {
         VoterStore client = cluster.start("client");
         byte[] content = {1};

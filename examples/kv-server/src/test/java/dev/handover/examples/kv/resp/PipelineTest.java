@@ -9,6 +9,7 @@ import dev.handover.OverloadedException;
 import dev.handover.RedundancyException;
 import dev.handover.Repetitions;
 import dev.handover.ReplicaClosedException;
+import dev.handover.Tier;
 import dev.handover.examples.kv.RawClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -252,6 +253,7 @@ class PipelineTest extends RespServerFixture {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldReferABusyClientToAnotherNodeEvenIfItsLastAnswerCameLate() throws Exception {
         log.hold();
         try (RawClient client = client();

@@ -3,6 +3,7 @@ package dev.handover.examples.kv.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.SampledTries;
 import dev.handover.examples.kv.store.Write.Condition;
 import dev.handover.replication.Command;
 import dev.handover.replication.StateSnapshot;
@@ -27,6 +28,7 @@ import net.jqwik.api.Provide;
 /** The store beside a naive twin on strings, and the bytes of its entries. */
 class KvStateMachineTest {
     @Property(tries = 500)
+    @SampledTries
     void shouldDoWhatANaiveTwinDoes(@ForAll("histories") List<List<Write>> history) {
         KvStateMachine store = new KvStateMachine();
         Twin twin = new Twin();
@@ -51,6 +53,7 @@ class KvStateMachineTest {
     }
 
     @Property(tries = 500)
+    @SampledTries
     void shouldRestoreTheStateOfTheMomentWhateverWasAppliedBeforeItWasWritten(
             @ForAll("histories") List<List<Write>> before, @ForAll("histories") List<List<Write>> after)
             throws IOException {
@@ -78,6 +81,7 @@ class KvStateMachineTest {
     }
 
     @Property(tries = 500)
+    @SampledTries
     void shouldHaveTheDigestOfItsContentAlone(
             @ForAll("histories") List<List<Write>> one, @ForAll("histories") List<List<Write>> other) {
         KvStateMachine store = new KvStateMachine();
@@ -103,6 +107,7 @@ class KvStateMachineTest {
     }
 
     @Property(tries = 500)
+    @SampledTries
     void shouldReadBackTheEntriesItWrites(@ForAll("histories") List<List<Write>> history) {
         for (List<Write> writes : history) {
             byte[] entry = WriteCodec.encode(writes);
@@ -114,6 +119,7 @@ class KvStateMachineTest {
     }
 
     @Property(tries = 2000)
+    @SampledTries
     void shouldRefuseDamagedEntriesWithoutAllocatingWhatTheyAnnounce(
             @ForAll("histories") List<List<Write>> history, @ForAll int position, @ForAll byte damage) {
         byte[] entry = WriteCodec.encode(history.get(0));
@@ -136,11 +142,13 @@ class KvStateMachineTest {
     }
 
     @Property
+    @SampledTries
     void shouldReadNumbersAsTheyAreWritten(@ForAll long number) {
         assertThat(Decimal.parse(Decimal.format(number))).hasValue(number);
     }
 
     @Property
+    @SampledTries
     void shouldReadOnlyNumbersThatWriteBackTheSame(@ForAll("almostNumbers") String text) {
         boolean number = text.matches("0|-?[1-9][0-9]{0,30}") && new BigInteger(text).bitLength() < Long.SIZE;
         assertThat(Decimal.parse(bytes(text)).isPresent()).as(text).isEqualTo(number);

@@ -5,6 +5,7 @@ import static dev.handover.archive.FakeSource.LINEAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveVerification;
@@ -23,6 +24,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -132,6 +134,7 @@ class DuplicatesTest {
     /** The preferred names of a generation are used up after at most about 100 rotations. */
     @ParameterizedTest
     @EnumSource(names = {"LOG", "SNAPSHOT"})
+    @Tag(Tier.SYSTEM)
     void shouldReplaceAnObjectInEveryRotation(Kind kind) throws IOException {
         store(header(kind, 1, 0));
         for (int key = 1; key <= 200; key++) {

@@ -5,6 +5,7 @@ import static dev.handover.archive.FakeSource.LINEAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import dev.handover.Tier;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStatus;
@@ -36,6 +37,7 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What one node does for the archive of a group, step by step. */
@@ -254,6 +256,7 @@ class GroupArchiverTest {
 
     /** While commands come all the time. */
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldKnowSoonThatAnotherNodeHasMadeANewGroupRestorable() throws Exception {
         FakeSource watching = new FakeSource("a");
         FakeSource uploading = new FakeSource("b");

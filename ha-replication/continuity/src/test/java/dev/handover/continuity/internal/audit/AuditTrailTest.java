@@ -7,6 +7,8 @@ import dev.handover.FewerTries;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Repetitions;
+import dev.handover.SampledTries;
+import dev.handover.Tier;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.DrillKind;
 import dev.handover.continuity.DrillReport;
@@ -70,6 +72,7 @@ class AuditTrailTest {
     }
 
     @Property(tries = 300)
+    @SampledTries
     void shouldReadWhatItWrote(@ForAll @Size(max = 20) List<@From("failovers") Failover> failovers) {
         AuditTrail read = AuditTrail.decode(trail(failovers).encode());
 
@@ -85,6 +88,7 @@ class AuditTrailTest {
 
     /** Changes one character, one line, two lines, or the end. */
     @Property(tries = 3000)
+    @SampledTries
     @Tag(Repetitions.TAG)
     @AddLifecycleHook(FewerTries.class)
     void shouldFindEveryChangeOfAnExport(
@@ -189,6 +193,7 @@ class AuditTrailTest {
     }
 
     @Example
+    @Tag(Tier.SYSTEM)
     void shouldStayBoundedAndRememberWhatItHasDropped() {
         AuditTrail trail = AuditTrail.begin(0);
         Failover handOver = new Failover(

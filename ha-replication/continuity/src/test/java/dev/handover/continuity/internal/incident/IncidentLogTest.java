@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.continuity.Clue;
 import dev.handover.continuity.Clue.Cause;
 import dev.handover.continuity.Failure;
@@ -19,6 +20,7 @@ import java.util.List;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.StringLength;
 
@@ -100,6 +102,7 @@ class IncidentLogTest {
     }
 
     @Example
+    @Tag(Tier.SYSTEM)
     void shouldStayBoundedAndKeepWhatIsOpen() {
         List<Incident> incidents = new ArrayList<>();
         for (int i = 0; i < 400; i++) {

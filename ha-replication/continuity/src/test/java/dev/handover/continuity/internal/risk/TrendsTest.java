@@ -7,6 +7,8 @@ import static dev.handover.continuity.internal.risk.SimulatedNode.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.NodeId;
+import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.continuity.Risk;
 import java.time.Duration;
 import java.util.List;
@@ -15,11 +17,13 @@ import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The trends raise no false alarm in ordinary life, and find true ones in it. The clock is moved by hand. */
+@Tag(Repetitions.SAMPLED)
 class TrendsTest {
-    private static final int SEEDS = Integer.getInteger("trends.seeds", 40);
+    private static final int SEEDS = Integer.getInteger("trends.seeds", Repetitions.of(8, 40, 40));
 
     private record Found(int minutes, Risk risk) {}
 
@@ -49,8 +53,9 @@ class TrendsTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldFindNoRiskInTenOrdinaryDays() {
-        for (int seed = 0; seed < SEEDS / 20; seed++) {
+        for (int seed = 0; seed < Math.max(1, SEEDS / 20); seed++) {
             SimulatedNode node = new SimulatedNode(seed);
             node.deploys = seed % 2 != 0;
             assertThat(first(node, 10 * DAY)).as("seed %d", seed).isEmpty();
@@ -59,7 +64,7 @@ class TrendsTest {
 
     @Test
     void shouldPredictADiskThatFillsWithinWeeksAcrossDeployments() {
-        for (int seed = 0; seed < SEEDS / 20; seed++) {
+        for (int seed = 0; seed < Math.max(1, SEEDS / 20); seed++) {
             SimulatedNode node = new SimulatedNode(seed);
             assertThat(first(node, 2 * DAY)).isEmpty();
             node.diskLeak = node.free() / (14.0 * DAY);

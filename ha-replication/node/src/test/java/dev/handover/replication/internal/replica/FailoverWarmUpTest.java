@@ -3,8 +3,10 @@ package dev.handover.replication.internal.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import dev.handover.Tier;
 import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.ProtocolOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -16,6 +18,7 @@ class FailoverWarmUpTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
     void shouldRehearseUntilItIsEnoughAndLeaveNoThread() throws Exception {
         FailoverWarmUp rehearsing =
                 new FailoverWarmUp(Environment.SYSTEM, "rehearsal-to-the-end", ProtocolOptions.defaults());

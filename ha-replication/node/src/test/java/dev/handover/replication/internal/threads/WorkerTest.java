@@ -3,6 +3,7 @@ package dev.handover.replication.internal.threads;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import dev.handover.Tier;
 import dev.handover.internal.Environment;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -10,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -83,6 +85,7 @@ class WorkerTest {
     /** The JDK wraps an OutOfMemoryError in the other two errors when it links a lambda or a concatenation. */
     @ParameterizedTest
     @ValueSource(classes = {OutOfMemoryError.class, BootstrapMethodError.class, InternalError.class})
+    @Tag(Tier.SYSTEM)
     void shouldDoWhatNeedsNoMemoryIfItCannotReportItsEnd(Class<? extends Error> type) throws Exception {
         Error again = type.getConstructor().newInstance();
         CountDownLatch done = new CountDownLatch(1);
