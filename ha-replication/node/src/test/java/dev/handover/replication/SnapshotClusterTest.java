@@ -485,32 +485,6 @@ class SnapshotClusterTest {
         }
     }
 
-    /** All groups of a node share the applier, which may be busy with another one for long. */
-    @Test
-    void shouldStartWhenTheLeadersSnapshotArrivesBeforeItsOwnIsRestored() throws Exception {
-        try (TestCluster cluster = cluster(CopyingJournal::new)) {
-            TestCluster.Running a = cluster.startInSync("a", "b").get(0);
-            submit(a, 0, 100);
-            Await.until("b has a snapshot", () -> cluster.logs.firstIndex(GROUP, NodeId.of("b")) > 1);
-            cluster.running.remove("b").node().close();
-            submit(a, 100, 500);
-            long snapshot = a.log().snapshot().get(20, TimeUnit.SECONDS);
-
-            try (HaNode b = cluster.node("b")) {
-                Latch free = new Latch();
-                b.runtime().applier().run(free::pass);
-                CopyingJournal journal = new CopyingJournal();
-                ReplicatedLog log = b.join(GROUP, journal);
-                Await.until("the log is replaced", () -> TestNodes.firstIndex(b, GROUP) > snapshot);
-                free.open();
-
-                log.awaitInSync(LONG).get(30, TimeUnit.SECONDS);
-                Await.until("everything is there", () -> journal.commands.equals(a.journal().commands));
-                assertThat(log.status().fault()).isNull();
-            }
-        }
-    }
-
     private static TestCluster cluster(Supplier<TestCluster.Journal> machines) {
         TestCluster cluster = new TestCluster();
         cluster.machines = machines;

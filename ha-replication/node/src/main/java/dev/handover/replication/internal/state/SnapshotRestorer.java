@@ -116,9 +116,7 @@ public final class SnapshotRestorer {
         IOException first = null;
         for (SnapshotInfo info : store.snapshots().list()) {
             SnapshotPosition position = info.position();
-            // Only an older one needs the log, which a snapshot of the leader may have replaced since the start.
-            boolean lacksLog = position.index() < newest.index() && position.index() < store.firstIndex() - 1;
-            if (position.index() > newest.index() || lacksLog) {
+            if (position.index() > newest.index() || position.index() < store.firstIndex() - 1) {
                 continue;
             }
             try {
