@@ -69,12 +69,13 @@ class IdleClusterTest {
     @Test
     @Tag(Tier.LONG)
     void shouldTakeLessThanTwoSecondsForAnHour() {
+        simulator.sleep(Duration.ofMinutes(20)); // for the compiler
         long began = System.nanoTime();
 
         simulator.sleep(Duration.ofHours(1));
 
         Duration took = Duration.ofNanos(System.nanoTime() - began);
-        System.out.println("an idle hour: " + simulator.steps() + " steps in " + took);
+        System.out.println("an idle hour: " + took);
         assertThat(took).isLessThan(Duration.ofSeconds(2));
     }
 }

@@ -30,6 +30,9 @@ class WholeNodesTest {
             Result result = Runs.run(seed);
             counts.addAll(result.counts());
             counts.add("seeds");
+            if (counts.of("seeds") % 500 == 0) {
+                System.out.println(counts.of("seeds") + " seeds so far, " + failures.size() + " failed");
+            }
             steps += result.steps();
             nanos += result.nanos();
             if (result.failure() != null) {
