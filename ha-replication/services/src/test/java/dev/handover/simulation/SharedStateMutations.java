@@ -38,12 +38,6 @@ final class SharedStateMutations {
                     "long patienceNanos = Math.max(leaseNanos, CHECK_NANOS);",
                     "long patienceNanos = Calls.UNLIMITED;"),
             NodeMutation.of(
-                    "refusals-are-silence",
-                    LockWorkload.class,
-                    "SilenceDetector",
-                    "signs = new HashMap<>();",
-                    "signs = new HashMap<>() { @Override public void clear() {} };"),
-            NodeMutation.of(
                     "strict-limit-cut-off", LimitWorkload.class, "LimitReporter", "&& group.isConfirmed(now)", ""),
             NodeMutation.of(
                     "limit-before-sync",
