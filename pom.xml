@@ -472,7 +472,7 @@
               </group>
               <group>
                 <title>Internal</title>
-                <packages>dev.handover.evidence:dev.handover.io:dev.handover.logging:dev.handover.netty.port:dev.handover.replication.protocol:dev.handover.replication.register:dev.handover.replication.site:dev.handover.replication.voters:dev.handover.timing</packages>
+                <packages>dev.handover.evidence:dev.handover.io:dev.handover.logging:dev.handover.netty.port:dev.handover.replication.protocol:dev.handover.replication.register:dev.handover.replication.site:dev.handover.replication.voters:dev.handover.spring.internal*:dev.handover.timing</packages>
               </group>
             </groups>
           </configuration>

@@ -211,6 +211,19 @@
   </dependencies>
 
   <build>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <configuration>
+            <!-- All internal packages except properties: Javadoc 17 crashes if an annotation names a record with nested
+                 types that it does not document. -->
+            <excludePackageNames>*.actuator:*.connection:*.lifecycle:*.methods:*.observation:*.scheduling:*.testing:*.web</excludePackageNames>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
