@@ -219,7 +219,7 @@
           <configuration>
             <!-- All internal packages except properties: Javadoc 17 crashes if an annotation names a record with nested
                  types that it does not document. -->
-            <excludePackageNames>*.actuator:*.connection:*.lifecycle:*.methods:*.observation:*.scheduling:*.testing:*.web</excludePackageNames>
+            <excludePackageNames>*.internal:*.actuator:*.connection:*.lifecycle:*.methods:*.observation:*.scheduling:*.testing:*.web</excludePackageNames>
           </configuration>
         </plugin>
       </plugins>
