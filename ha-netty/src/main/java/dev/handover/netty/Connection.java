@@ -4,6 +4,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.io.IoErrors;
+import dev.handover.netty.internal.Inquiry;
 import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Hello;
 import io.netty.buffer.ByteBuf;
@@ -283,6 +284,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
                 expect(Phase.GREETING, "HELLO", in);
                 greeted(Greeting.decode(in));
             }
+            case Wire.INQUIRY -> {
+                expect(Phase.GREETING, "INQUIRY", in);
+                inquired(in);
+            }
             case Wire.READY -> {
                 expect(Phase.DECISION, "READY", in);
                 in.end();
@@ -377,6 +382,24 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
         } else {
             phase = Phase.DECISION;
             writeFrame(Wire.READY);
+        }
+    }
+
+    /** Answers a tool that knows only this node's address. With TLS, it needs the certificate of all other requests. */
+    private void inquired(WireReader in) throws WireFormatException {
+        if (dialled != null) {
+            throw in.error("INQUIRY", "does not belong on a dialled connection");
+        }
+        Tls tls = hub.tls();
+        String refusal = tls == null ? null : tls.refusalOf(channel, NodeId.of(NodeId.TOOL + ".inquiry"));
+        byte[] directions = hub.directions().getBytes(StandardCharsets.UTF_8);
+        if (refusal != null) {
+            refuse(refusal);
+            hub.stranger(channel, refusal);
+        } else if (directions.length > Inquiry.MAX_TEXT_BYTES) {
+            refuse("the address of the configuration store is too long to be sent; give --voters or --zookeeper");
+        } else if (end("an inquiry was answered", false)) {
+            finishWriting(textFrame(Wire.DIRECTIONS, directions));
         }
     }
 
@@ -486,10 +509,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
     }
 
     private ByteBuf refusal(String reason) {
-        byte[] text = shortened(reason);
+        return textFrame(Wire.REFUSE, shortened(reason));
+    }
+
+    private ByteBuf textFrame(int type, byte[] text) {
         ByteBuf frame = channel.alloc().directBuffer(Wire.LENGTH_BYTES + 1 + 2 + text.length);
         frame.writeInt(1 + 2 + text.length);
-        frame.writeByte(Wire.REFUSE);
+        frame.writeByte(type);
         frame.writeShort(text.length);
         frame.writeBytes(text);
         return frame;

@@ -35,6 +35,10 @@ final class GuardedListener {
         return listener.hello();
     }
 
+    String storeOptions() {
+        return listener.storeOptions();
+    }
+
     @Nullable
     String refusalOf(Hello peer) {
         try {

@@ -331,6 +331,11 @@ final class Hub {
         return false;
     }
 
+    /** Returns the answer to an inquiry, as lines of {@code name=value}. */
+    String directions() {
+        return "node=" + self + "\ncluster=" + greeting().cluster() + "\nstore=" + listener.storeOptions();
+    }
+
     Hello greeting() {
         return listener.hello();
     }

@@ -1,5 +1,7 @@
 package dev.handover.netty;
 
+import dev.handover.netty.internal.Inquiry;
+
 /**
  * Numbers of the wire format. All integers are big-endian, strings are UTF-8 after a two-byte length, and lists follow
  * a four-byte count.
@@ -21,6 +23,8 @@ package dev.handover.netty;
  *  CHALLENGE 7  nonce uuid | process uuid | count u8 | count x proof      one for each secret of the sender, 0 to 4
  *  PROOF   8  proof           a proof is size u32 (32) | HMAC-SHA256 with the secret over: magic | type of its frame
  *                             | dialer's nonce and process | acceptor's nonce and process | acceptor's node id
+ *  INQUIRY 9  any bytes       ha-admin asks instead of a HELLO; older releases refuse it as malformed
+ *  DIRECTIONS 10  text str    the node's id, cluster and configuration store; the sender closes
  *
  *  message    type 16..50 | number of a GROUP u16 | fields in the order of the record
  *             APPEND has its entries last; an entry is
@@ -84,12 +88,14 @@ final class Wire {
 
     static final int HELLO = 1;
     static final int READY = 2;
-    static final int REFUSE = 3;
+    static final int REFUSE = Inquiry.REFUSE;
     static final int GROUP = 4;
     static final int PING = 5;
     static final int KNOCK = 6;
     static final int CHALLENGE = 7;
     static final int PROOF = 8;
+    static final int INQUIRY = Inquiry.QUESTION;
+    static final int DIRECTIONS = Inquiry.DIRECTIONS;
 
     static final int APPEND = 16;
     static final int ACK = 17;

@@ -11,6 +11,7 @@ import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 /** The commands. Nothing here decides anything: that is done by the libraries. */
@@ -24,8 +25,15 @@ final class Admin {
     private final BufferedReader in;
     private final PrintStream out;
     private final PrintStream err;
+    private final Map<String, String> variables;
 
+    /** Creates the tool without environment variables, and so without the user's file of settings. */
     Admin(BufferedReader in, PrintStream out, PrintStream err) {
+        this(in, out, err, Map.of());
+    }
+
+    Admin(BufferedReader in, PrintStream out, PrintStream err, Map<String, String> variables) {
+        this.variables = variables;
         this.in = in;
         this.out = out;
         this.err = err;
@@ -36,8 +44,10 @@ final class Admin {
         Output output = new Output(out, err, commandLine.contains(Commands.JSON));
         ExitCode code;
         String message;
+        Arguments arguments = null;
         try {
-            return command(new Arguments(commandLine), output).number();
+            arguments = new Arguments(commandLine);
+            return command(arguments, output).number();
         } catch (IllegalArgumentException e) {
             code = ExitCode.WRONG_ARGUMENTS;
             message = e.getMessage();
@@ -52,6 +62,9 @@ final class Admin {
             message = "defect: " + e;
         }
         output.fail(code, Objects.toString(message));
+        if (arguments != null && code != ExitCode.REFUSED) {
+            arguments.origins().forEach(output::say);
+        }
         return code.number();
     }
 
@@ -68,8 +81,15 @@ final class Admin {
             throw new IllegalArgumentException("'" + name + "' needs another word: one of '"
                     + String.join("', '", Commands.beginningWith(name)) + "'");
         }
+        if (Commands.takesSettings(name)) {
+            arguments.addSettings(variables);
+        }
         List<String> more = arguments.words();
         return switch (name) {
+            case "settings" -> {
+                output.print(arguments.describeSettings());
+                yield ExitCode.DONE;
+            }
             case "log verify" -> new LogCommands(arguments, output).verify(directory(name, more));
             case "log dump" -> new LogCommands(arguments, output).dump(directory(name, more));
             case "force-recover" -> new RecoveryCommands(arguments, output, in).forceRecover(directory(name, more));

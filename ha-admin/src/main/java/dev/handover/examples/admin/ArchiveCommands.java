@@ -3,9 +3,7 @@ package dev.handover.examples.admin;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.ArchiveStores;
 import dev.handover.archive.ArchiveVerification;
 import dev.handover.archive.Restore;
 import dev.handover.archive.RestoreHistory;
@@ -14,7 +12,6 @@ import dev.handover.archive.RestoreRefusedException;
 import dev.handover.archive.RestoreResult;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.StoreDescription;
-import dev.handover.io.internal.TextFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,10 +24,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Lists and verifies the content of an archive, and restores a group from it. */
 final class ArchiveCommands {
-    private static final String KEYS = "--archive-keys";
     private static final String CONFIRMATION = "--yes-i-lose-data";
 
     private final Arguments arguments;
@@ -49,12 +46,12 @@ final class ArchiveCommands {
     }
 
     ExitCode list() throws IOException {
-        try (ArchiveStore store = store();
-                ConfigurationStore live = Store.isNamed(arguments) ? Store.connect(arguments) : null) {
+        try (ArchiveStore store = Archives.open(arguments);
+                ConfigurationStore live = liveStore()) {
             List<Answer> answers = new ArrayList<>();
             boolean unsure = false;
             for (GroupId group : groups(store)) {
-                List<RestoreHistory> histories = RestoreHistory.list(store, keys(), group, live);
+                List<RestoreHistory> histories = RestoreHistory.list(store, Archives.keys(arguments), group, live);
                 UUID byDefault =
                         RestoreHistory.byDefault(histories, group, live).orElse(null);
                 histories.forEach(history ->
@@ -70,7 +67,7 @@ final class ArchiveCommands {
                 output.say("Nothing is archived there; check --store and --group.");
             } else if (unsure) {
                 output.say(
-                        "'archive restore' takes another history by default if the configuration store names it; add --database, --voters or --zookeeper to ask.");
+                        "'archive restore' takes another history by default if the configuration store names it; add --address or --database to ask.");
             }
             return answers.isEmpty() ? ExitCode.FAILED : ExitCode.DONE;
         }
@@ -101,12 +98,13 @@ final class ArchiveCommands {
     }
 
     ExitCode verify() throws IOException {
-        try (ArchiveStore store = store()) {
+        try (ArchiveStore store = Archives.open(arguments)) {
             List<Answer> reports = new ArrayList<>();
             ExitCode code = ExitCode.DONE;
             for (GroupId group : groups(store)) {
                 ArchiveProgress progress = new ArchiveProgress("verified", output);
-                ArchiveVerification.Report report = ArchiveVerification.verify(store, keys(), group, progress);
+                ArchiveVerification.Report report =
+                        ArchiveVerification.verify(store, Archives.keys(arguments), group, progress);
                 if (!report.problems().isEmpty()) {
                     code = ExitCode.PROBLEMS;
                 } else if (report.objects() == 0) {
@@ -114,7 +112,7 @@ final class ArchiveCommands {
                     output.say("Nothing of group " + group + " is archived there; check --store and --group.");
                 } else if (report.undecrypted() > 0) {
                     output.say("Group " + group + " is encrypted, and only checksums were compared. To decrypt it, add "
-                            + KEYS + " with the key " + String.join(", ", report.missingKeys()) + ".");
+                            + Archives.KEYS + " with the key " + String.join(", ", report.missingKeys()) + ".");
                 }
                 reports.add(describe(group, report));
             }
@@ -153,7 +151,10 @@ final class ArchiveCommands {
     ExitCode restore() throws IOException, RefusedException {
         GroupId group = GroupId.of(arguments.required("--group"));
         Path directory = Path.of(arguments.required("--to"));
-        try (ArchiveStore archive = store();
+        if (arguments.has(Database.OPTION)) {
+            Database.cluster(arguments); // a recovery does not guess it
+        }
+        try (ArchiveStore archive = Archives.open(arguments);
                 ConfigurationStore store = Store.connectForRecovery(arguments)) {
             SiteCommands.checkLeads(store, group, 0, arguments);
             RestorePlan plan = restore(archive, group).plan(store, RecoveryCommands.dialled(arguments));
@@ -217,7 +218,7 @@ final class ArchiveCommands {
 
     private Restore restore(ArchiveStore archive, GroupId group) throws IOException {
         Restore restore = Restore.from(archive, group)
-                .keys(keys())
+                .keys(Archives.keys(arguments))
                 .stopped(RecoveryCommands.addresses(arguments, "--stopped"))
                 .timeout(Store.PATIENCE);
         if (arguments.has(SiteCommands.OTHER_SITE_WAS_LOST)) {
@@ -300,20 +301,25 @@ final class ArchiveCommands {
                         + " lost, and its data directories are refused afterwards.";
     }
 
-    private ArchiveStore store() throws IOException {
-        String place = arguments.required("--store");
-        return place.equals("database") ? new Database(arguments).archive() : ArchiveStores.open(place);
-    }
-
-    /** Reads the keys from a file, because command lines are visible to other users. */
-    private ArchiveKeys keys() throws IOException {
-        String file = arguments.get(KEYS);
-        return file == null
-                ? ArchiveKeys.none()
-                : ArchiveKeys.of(TextFiles.read(Path.of(file))
-                        .lines()
-                        .filter(key -> !key.isBlank())
-                        .toList());
+    /** Returns the configuration store; null if none is named, or if the one in the settings does not answer. */
+    private @Nullable ConfigurationStore liveStore() throws IOException {
+        ConfigurationStore store = null;
+        try {
+            if (Store.isNamed(arguments)) {
+                store = Store.connect(arguments);
+                Store.answer(store.groups(), store);
+            }
+            return store;
+        } catch (IOException e) {
+            if (store != null) {
+                store.close();
+            }
+            if (Store.isTyped(arguments)) {
+                throw e;
+            }
+            output.say("Warning: the configuration store is left out: " + e.getMessage());
+            return null;
+        }
     }
 
     private List<GroupId> groups(ArchiveStore store) throws IOException {

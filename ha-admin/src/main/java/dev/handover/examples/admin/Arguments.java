@@ -1,9 +1,16 @@
 package dev.handover.examples.admin;
 
+import dev.handover.examples.admin.internal.settings.Setting;
+import dev.handover.examples.admin.internal.settings.Settings;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
@@ -14,10 +21,13 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** A command line as picocli has parsed it. */
+/** A command line as picocli has parsed it, completed by the settings and by what a node has named. */
 final class Arguments {
     private final List<String> words = new ArrayList<>();
     private final Map<String, String> options = new HashMap<>();
+    private final Map<Setting, Settings.Value> settings = new EnumMap<>(Setting.class);
+    private final Set<String> typed;
+    private final Set<String> found = new HashSet<>();
     private final CommandLine command;
 
     /** @throws IllegalArgumentException naming what is unknown, repeated, missing or without its value */
@@ -45,6 +55,53 @@ final class Arguments {
         }
         command = level.commandSpec().commandLine();
         checkUnmatched(command);
+        typed = Set.copyOf(options.keySet());
+    }
+
+    /** Adds the values from variables and from the file of settings, as if they were options. */
+    void addSettings(Map<String, String> variables) throws IOException {
+        settings.putAll(Settings.read(options, variables));
+        settings.forEach((setting, value) -> options.put(setting.option(), value.text()));
+    }
+
+    /** Adds a setting that the cluster has named, unless it is set. */
+    void found(String option, String value, String origin) {
+        if (options.putIfAbsent(option, value) == null) {
+            found.add(option);
+            settings.put(Setting.ofOption(option).orElseThrow(), new Settings.Value(value, origin));
+        }
+    }
+
+    /** Returns whether the option is on the command line itself. */
+    boolean isTyped(String option) {
+        return typed.contains(option);
+    }
+
+    /** Returns whether the cluster has named the value, and not the operator. */
+    boolean isFound(String option) {
+        return found.contains(option);
+    }
+
+    /** Returns a line for each setting that is not on the command line. */
+    List<String> origins() {
+        return settings.keySet().stream()
+                .filter(setting -> !isTyped(setting.option()))
+                .map(setting -> "using " + describe(setting).line())
+                .toList();
+    }
+
+    Answer describeSettings() {
+        return new Answer()
+                .with("settings", settings.keySet().stream().map(this::describe).toList());
+    }
+
+    private Answer describe(Setting setting) {
+        Settings.Value value = Objects.requireNonNull(settings.get(setting));
+        String text = setting.isSecret() || Database.hasPassword(value.text()) ? "(hidden)" : value.text();
+        return Answer.inWords(setting.key() + "=" + text + " from " + value.origin())
+                .with("name", setting.key())
+                .with("value", text)
+                .with("from", value.origin());
     }
 
     private static String reason(ParameterException e) {
@@ -72,7 +129,8 @@ final class Arguments {
         String first = unmatched.get(0);
         String name = Usage.name(command);
         if (first.startsWith("-")) {
-            throw new IllegalArgumentException("unknown option '" + first + "'" + similar(command, unmatched));
+            throw new IllegalArgumentException(Setting.refusalOf(first.split("=", 2)[0])
+                    .orElseGet(() -> "unknown option '" + first + "'" + similar(command, unmatched)));
         } else if (Commands.isCommand(name)) {
             throw new IllegalArgumentException(
                     "'" + first + "' is too much; options have names, see '" + name + " --help'");
@@ -81,7 +139,12 @@ final class Arguments {
     }
 
     private static String similar(CommandLine command, List<String> unmatched) {
-        List<String> similar = new UnmatchedArgumentException(command, unmatched).getSuggestions();
+        List<String> suggested = new UnmatchedArgumentException(command, unmatched).getSuggestions();
+        List<String> similar = Setting.similarTo(unmatched.get(0).replaceFirst("^-+", ""))
+                .map(Setting::option)
+                .filter(suggested::contains)
+                .map(List::of)
+                .orElse(suggested);
         return similar.isEmpty() ? "" : "; did you mean " + String.join(" or ", similar) + "?";
     }
 

@@ -6,6 +6,7 @@ import static dev.handover.examples.admin.CommandOption.of;
 import static dev.handover.examples.admin.CommandOption.required;
 import static dev.handover.examples.admin.CommandOption.word;
 
+import dev.handover.examples.admin.internal.settings.Settings;
 import java.util.List;
 
 /** All commands with their options. */
@@ -40,48 +41,47 @@ final class Commands {
             SiteCommands.OTHER_SITE_WAS_LOST,
             "the other site is lost for good: epochs continue above its own, also for a group that this site follows");
 
-    private static final CommandOption VOTERS = of(
-            "--voters",
-            "LIST",
-            "where the nodes keep the configuration of groups, as in their settings: a=HOST:PORT,b=HOST:PORT,c=HOST:PORT."
-                    + " Either this, --database or --zookeeper");
-    private static final CommandOption DATABASE = of(
-            Database.OPTION,
-            "URL",
-            "JDBC URL of the database, if the nodes keep the configuration there; needs --cluster. Credentials come from"
-                    + " the environment: " + Database.USERNAME + " and " + Database.PASSWORD);
-    private static final CommandOption ZOOKEEPER = of(
-            "--zookeeper",
-            "SERVERS",
-            "HOST:PORT[,...][/CHROOT] of ZooKeeper, if the nodes use one. Credentials come from the environment:"
-                    + " HANDOVER_ZOOKEEPER_USERNAME and HANDOVER_ZOOKEEPER_PASSWORD");
+    private static final CommandOption SETTINGS = of(
+            Settings.OPTION,
+            "FILE",
+            "lines such as address=HOST:PORT, for the options about the cluster, and for credentials; default: "
+                    + Settings.VARIABLE + ", or ~/" + Settings.DEFAULT_FILE + ". See 'settings --help'");
 
     /** Where the configuration of groups is, through which the nodes are found, and how they are asked. */
     private static final List<CommandOption> CLUSTER = List.of(
-            DATABASE,
-            of(Database.DRIVER, "FILE", "jar of the JDBC driver for MariaDB or H2; that of PostgreSQL is included"),
-            VOTERS,
-            ZOOKEEPER,
+            of(
+                    Locator.OPTION,
+                    "HOST:PORT",
+                    "any node, which names its voters or ZooKeeper; of several, the first that answers. Either this,"
+                            + " --database, --voters or --zookeeper"),
+            of(Database.OPTION, "URL", "JDBC URL of the database, if the nodes keep the configuration there"),
+            of("--voters", "LIST", "the voters, as in the settings of the nodes: a=HOST:PORT,b=HOST:PORT,c=HOST:PORT"),
+            of("--zookeeper", "SERVERS", "HOST:PORT[,...][/CHROOT] of ZooKeeper"),
+            SETTINGS,
             of(
                     "--cluster",
                     NAME,
-                    "name of the cluster in the database. With --zookeeper, the znode below which everything is kept;"
-                            + " default: handover"),
+                    "name of the cluster in the database; default: the only one, except for a recovery. With --zookeeper,"
+                            + " the znode below which everything is kept; default: handover"),
             of(
                     "--node-cluster",
                     NAME,
-                    "what HaNode.Builder.cluster says on the nodes; default: default, or the name in the database"),
+                    "with --voters or --zookeeper: what HaNode.Builder.cluster says on the nodes; default: default"),
+            of(Database.DRIVER, "FILE", "jar of the JDBC driver for MariaDB or H2; that of PostgreSQL is included"),
             of("--tls-certificate", "FILE", "where the nodes have TLS: a certificate for the name ha-admin, in PEM"),
             of("--tls-key", "FILE", "its private key"),
-            of("--tls-trust", "FILE", "certificates of the authorities that have signed those of the nodes"));
+            of("--tls-trust", "FILE", "certificates of the authorities that have signed those of the nodes"),
+            of("--tls-check", "node|host", "what the certificates of the nodes name; default: node"),
+            of("--zookeeper-trust", "FILE", "where ZooKeeper has TLS: its authorities, as .p12, .jks or .pem"),
+            of("--zookeeper-key", "FILE", "a key store with a certificate that ZooKeeper accepts"));
 
     private static final List<CommandOption> ARCHIVE = List.of(
-            required(
-                    "--store",
+            of(
+                    Archives.OPTION,
                     "STORE",
                     "file:/mnt/backup or s3://bucket/prefix, as in the setting of the nodes; or database, for the archive of"
-                            + " disposable instances in --database"),
-            of("--archive-keys", "FILE", "for an encrypted archive: one line NAME:KEY for each key"));
+                            + " disposable instances in --database; default: the one that the nodes have published"),
+            of(Archives.KEYS, "FILE", "for an encrypted archive: one line NAME:KEY for each key"));
 
     static final List<Command> ALL = List.of(
             new Command(
@@ -328,7 +328,7 @@ final class Commands {
                     "Names every object that was changed, cut off, exchanged or lost, or does not belong there, and keys that are"
                             + " missing or wrong. The exit code is 4 then. Without any key, only the checksums of an encrypted"
                             + " archive are compared.",
-                    all(ARCHIVE, List.of(ANY_GROUP))),
+                    all(all(ARCHIVE, List.of(ANY_GROUP)), CLUSTER)),
             new Command(
                     "archive restore",
                     "makes a node's data directory from an archive, when all copies are lost",
@@ -388,6 +388,15 @@ final class Commands {
                                     "where the nodes shall keep the configuration from now on")),
                             CLUSTER)),
             new Command(
+                    "settings",
+                    "shows the settings that apply, and where each one comes from",
+                    "Each option below is also a variable (HA_ADMIN_TLS_KEY) and a line in the file (tls-key=FILE)."
+                            + " Options override variables, and variables override the file. address, database, voters"
+                            + " and zookeeper count as one setting, together with the cluster names beside them."
+                            + " Credentials are no options: database-username, database-password, zookeeper-username,"
+                            + " zookeeper-password, zookeeper-trust-password and zookeeper-key-password.",
+                    all(CLUSTER, ARCHIVE)),
+            new Command(
                     COMPLETION,
                     "prints a script that completes commands and options in bash and zsh",
                     "The script completes the command 'ha-admin', for instance an alias of 'java -jar /opt/ha-admin.jar'. Run it in"
@@ -398,6 +407,13 @@ final class Commands {
 
     static boolean isCommand(String name) {
         return ALL.stream().anyMatch(command -> command.name().equals(name));
+    }
+
+    /** Returns whether the command reads variables and the file of settings. */
+    static boolean takesSettings(String name) {
+        return ALL.stream()
+                .anyMatch(command ->
+                        command.name().equals(name) && command.options().contains(SETTINGS));
     }
 
     /** Returns the names of the commands that begin with this word and have another. */

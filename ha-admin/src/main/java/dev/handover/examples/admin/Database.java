@@ -3,29 +3,40 @@ package dev.handover.examples.admin;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.internal.database.DatabaseArchiveStore;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.examples.admin.internal.settings.Setting;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.database.internal.SqlErrors;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.Driver;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.ServiceLoader;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 
-/** Opens the configuration store and the archive in the database that the command line names. */
+/** Opens the configuration store and the archive in the database that the settings name. */
 final class Database {
     static final String OPTION = "--database";
     static final String DRIVER = "--driver";
     static final String USERNAME = "HANDOVER_DATABASE_USERNAME";
     static final String PASSWORD = "HANDOVER_DATABASE_PASSWORD";
+
+    private static final String STORE_TABLE = "handover_store";
+    private static final String ARCHIVE_TABLE = "handover_archive";
+    private static final int MOST_CLUSTERS = 10_000;
 
     private static final Pattern PASSWORD_IN_URL = Pattern.compile("(?i)[?&;](password\\d?|pwd)=|//[^/@?;]*:[^/@?;]*@");
     private static final Map<String, String> DRIVERS =
@@ -40,23 +51,90 @@ final class Database {
      * @throws IllegalArgumentException if an option is missing or wrong; the message never has the URL
      */
     Database(Arguments arguments) throws IOException {
+        source = source(arguments);
+        cluster = cluster(arguments);
+    }
+
+    private static DataSource source(Arguments arguments) throws IOException {
         String url = arguments.required(OPTION);
         if (!url.matches("(?s)jdbc:\\w+:.*")) {
             throw new IllegalArgumentException(
                     OPTION + " is no JDBC URL; write it as jdbc:postgresql://HOST:5432/DATABASE");
-        } else if (PASSWORD_IN_URL.matcher(url).find()) {
+        } else if (hasPassword(url)) {
             throw new IllegalArgumentException(OPTION + " contains a password, which other users can see in the list of"
                     + " processes. Remove it, and set the environment variables " + USERNAME + " and " + PASSWORD);
         }
-        cluster = cluster(arguments);
         Properties credentials = new Properties();
-        Map.of("user", USERNAME, "password", PASSWORD).forEach((property, variable) -> {
-            String value = System.getenv(variable);
-            if (value != null) {
-                credentials.setProperty(property, value);
+        Map.of("user", Setting.DATABASE_USERNAME, "password", Setting.DATABASE_PASSWORD)
+                .forEach((property, setting) -> {
+                    String value = arguments.get(setting.option());
+                    if (value != null) {
+                        credentials.setProperty(property, value);
+                    }
+                });
+        return new DriverSource(driver(url, arguments), url, credentials);
+    }
+
+    static boolean hasPassword(String url) {
+        return PASSWORD_IN_URL.matcher(url).find();
+    }
+
+    /** Adds {@code --cluster} if it is missing, and the configuration store has only one cluster. */
+    static void findCluster(Arguments arguments) throws IOException {
+        findCluster(arguments, STORE_TABLE);
+    }
+
+    private static void findCluster(Arguments arguments, String table) throws IOException {
+        if (arguments.has("--cluster") || arguments.has("--node-cluster")) {
+            return;
+        }
+        List<String> names;
+        try (Connection connection = connect(source(arguments))) {
+            names = clusters(connection, table);
+        } catch (SQLException e) {
+            throw new IllegalArgumentException("--cluster is missing, and " + unreadable(table, e), e);
+        }
+        if (names.size() > 1) {
+            throw new IllegalArgumentException("--cluster is missing: choose one of " + names);
+        }
+        names.forEach(name -> arguments.found("--cluster", name, "the table " + table));
+    }
+
+    /** Returns whether the database has an archive of the cluster. */
+    static boolean hasArchive(Arguments arguments) throws IOException {
+        findCluster(arguments);
+        Database database = new Database(arguments);
+        try (Connection connection = connect(database.source)) {
+            return hasTable(connection, ARCHIVE_TABLE)
+                    && clusters(connection, ARCHIVE_TABLE).contains(database.cluster);
+        } catch (SQLException e) {
+            throw new IOException(unreadable(ARCHIVE_TABLE, e), e);
+        }
+    }
+
+    private static List<String> clusters(Connection connection, String table) throws SQLException {
+        List<String> names = new ArrayList<>();
+        try (Statement statement = statement(connection)) {
+            statement.setMaxRows(MOST_CLUSTERS);
+            try (ResultSet rows =
+                    statement.executeQuery("SELECT DISTINCT cluster_name FROM " + table + " ORDER BY 1")) {
+                while (rows.next()) { // the column is binary in MariaDB and H2
+                    names.add(
+                            rows.getObject(1) instanceof byte[] bytes
+                                    ? new String(bytes, StandardCharsets.UTF_8)
+                                    : rows.getString(1));
+                }
             }
-        });
-        source = new DriverSource(driver(url, arguments), url, credentials);
+        }
+        return names;
+    }
+
+    private static boolean hasTable(Connection connection, String table) throws SQLException {
+        DatabaseMetaData data = connection.getMetaData();
+        String name = data.storesUpperCaseIdentifiers() ? table.toUpperCase(Locale.ROOT) : table;
+        try (ResultSet tables = data.getTables(connection.getCatalog(), connection.getSchema(), name, null)) {
+            return tables.next();
+        }
     }
 
     /** Returns the name of the cluster in the database. Beside ZooKeeper, {@code --cluster} names the znode. */
@@ -108,21 +186,33 @@ final class Database {
      *     database
      */
     ConfigurationStore store(boolean mayBeNew) throws IOException {
-        check(mayBeNew ? "" : "handover_store");
+        check(mayBeNew ? "" : STORE_TABLE);
         return new DatabaseStore(source, cluster);
     }
 
-    ArchiveStore archive() throws IOException {
-        check("handover_archive");
-        return new DatabaseArchiveStore(source, cluster);
+    /** Opens the archive in the database. It needs no configuration store. */
+    static ArchiveStore archive(Arguments arguments) throws IOException {
+        findCluster(arguments, ARCHIVE_TABLE);
+        Database database = new Database(arguments);
+        database.check(ARCHIVE_TABLE);
+        return new DatabaseArchiveStore(database.source, database.cluster);
     }
 
     /** Checks the connection, and that the table can be read unless its name is empty. */
     private void check(String table) throws IOException {
-        try (Connection connection = source.getConnection()) {
+        try (Connection connection = connect(source);
+                Statement statement = statement(connection)) {
             if (!table.isEmpty()) {
-                checkTable(connection, table);
+                statement.execute("SELECT 1 FROM " + table + " WHERE 1 = 0");
             }
+        } catch (SQLException e) {
+            throw new IOException(unreadable(table, e), e);
+        }
+    }
+
+    private static Connection connect(DataSource source) throws IOException {
+        try {
+            return source.getConnection();
         } catch (SQLException e) {
             throw new IOException(
                     "no connection to the database: " + SqlErrors.text(e) + ". Check " + OPTION
@@ -131,15 +221,14 @@ final class Database {
         }
     }
 
-    private static void checkTable(Connection connection, String table) throws IOException {
-        try (Statement statement = connection.createStatement()) {
-            statement.setQueryTimeout((int) Store.PATIENCE.toSeconds());
-            statement.execute("SELECT 1 FROM " + table + " WHERE 1 = 0");
-        } catch (SQLException e) {
-            throw new IOException(
-                    "the table " + table + " cannot be read: " + SqlErrors.text(e) + ". Use the database, schema and"
-                            + " user of the application in " + OPTION + " and " + USERNAME,
-                    e);
-        }
+    private static Statement statement(Connection connection) throws SQLException {
+        Statement statement = connection.createStatement();
+        statement.setQueryTimeout((int) Store.PATIENCE.toSeconds());
+        return statement;
+    }
+
+    private static String unreadable(String table, SQLException failure) {
+        return "the table " + table + " cannot be read: " + SqlErrors.text(failure) + ". Use the database, schema and"
+                + " user of the application in " + OPTION + " and " + USERNAME;
     }
 }

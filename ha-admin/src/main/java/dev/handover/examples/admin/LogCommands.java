@@ -52,7 +52,7 @@ final class LogCommands {
                         "--from " + first + " is below " + log.firstIndex() + ", where this log begins");
             }
             SkippedEntries skipped =
-                    Store.isNamed(arguments) ? Store.skipped(arguments, log.group()) : SkippedEntries.NONE;
+                    Store.isTyped(arguments) ? Store.skipped(arguments, log.group()) : SkippedEntries.NONE;
             Answer head = new Answer()
                     .with("directory", log.directory())
                     .with("group", log.group())

@@ -41,16 +41,23 @@ final class Nodes implements Closeable {
      * How connections to the nodes are secured.
      *
      * @param tls null for connections without TLS
+     * @param checksHost whether the certificates of the nodes name their hosts instead of their ids
      */
-    record Security(@Nullable TlsOptions tls) {
+    record Security(@Nullable TlsOptions tls, boolean checksHost) {
         static Security of(Arguments arguments) throws IOException {
-            if (!arguments.has("--tls-certificate") && !arguments.has("--tls-key") && !arguments.has("--tls-trust")) {
-                return new Security(null);
+            String check = Objects.requireNonNullElse(arguments.get("--tls-check"), "node");
+            if (!check.equals("node") && !check.equals("host")) {
+                throw new IllegalArgumentException("--tls-check '" + check + "' is neither 'node' nor 'host'");
             }
-            return new Security(TlsOptions.pem(
+            if (!arguments.has("--tls-certificate") && !arguments.has("--tls-key") && !arguments.has("--tls-trust")) {
+                return new Security(null, false);
+            }
+            TlsOptions tls = TlsOptions.pem(
                     Path.of(arguments.required("--tls-certificate")),
                     Path.of(arguments.required("--tls-key")),
-                    Path.of(arguments.required("--tls-trust"))));
+                    Path.of(arguments.required("--tls-trust")));
+            boolean checksHost = check.equals("host");
+            return new Security(checksHost ? tls.check(TlsOptions.PeerCheck.HOST) : tls, checksHost);
         }
 
         NettyTransport transport() {
@@ -63,7 +70,11 @@ final class Nodes implements Closeable {
 
         /** Returns advice about the TLS options that may have caused the problem; empty if there is none. */
         String hint(String problem) {
-            if (tls != null) {
+            if (problem.contains("does not name node " + NodeId.TOOL)) {
+                return ". For ha-admin, give its own certificate in --tls-certificate and --tls-key";
+            } else if (problem.contains("does not name node")) {
+                return ". If the certificates of the nodes name their hosts, add --tls-check host";
+            } else if (tls != null) {
                 return problem.contains("does not speak TLS")
                         ? ". If the nodes have no TLS, leave out --tls-certificate, --tls-key and --tls-trust"
                         : "";

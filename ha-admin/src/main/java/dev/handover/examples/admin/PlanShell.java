@@ -26,7 +26,10 @@ final class PlanShell {
             "--node-cluster",
             "--tls-certificate",
             "--tls-key",
-            "--tls-trust");
+            "--tls-trust",
+            "--tls-check",
+            "--zookeeper-trust",
+            "--zookeeper-key");
 
     private final Arguments arguments;
 

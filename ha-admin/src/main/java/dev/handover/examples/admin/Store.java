@@ -7,15 +7,20 @@ import dev.handover.coordination.StoreDescription;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.election.zookeeper.ZooKeeperAccess;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
+import dev.handover.election.zookeeper.ZooKeeperTls;
+import dev.handover.examples.admin.internal.settings.Setting;
+import dev.handover.examples.admin.internal.settings.Settings;
 import dev.handover.io.IoErrors;
 import dev.handover.replication.admin.VoterClient;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.recovery.SkippedEntries;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -34,21 +39,27 @@ final class Store {
 
     private Store() {}
 
-    /** Returns whether the command line names a store. */
+    /** Returns whether the command line or the settings say where the cluster is. */
     static boolean isNamed(Arguments arguments) {
         return !named(arguments).isEmpty();
     }
 
+    /** Returns whether the command line itself says where the cluster is. */
+    static boolean isTyped(Arguments arguments) {
+        return named(arguments).stream().anyMatch(arguments::isTyped);
+    }
+
     private static List<String> named(Arguments arguments) {
-        return Stream.of(Database.OPTION, VOTERS, ZOOKEEPER)
-                .filter(arguments::has)
+        return Stream.of(Locator.OPTION, Database.OPTION, VOTERS, ZOOKEEPER)
+                .filter(option -> arguments.has(option) && !arguments.isFound(option))
                 .toList();
     }
 
     /**
-     * Connects to the store that the command line names.
+     * Connects to the store that the settings name, directly or through a node. Afterwards the arguments have the
+     * store's options in either case.
      *
-     * @throws IllegalArgumentException if it names none or two
+     * @throws IllegalArgumentException if they name none or two
      * @throws IOException if the database or most voters do not answer; ZooKeeper's silence is reported by the first
      *     request
      */
@@ -65,13 +76,19 @@ final class Store {
         List<String> named = named(arguments);
         if (named.isEmpty()) {
             throw new IllegalArgumentException(
-                    "--database, --voters or --zookeeper is missing: where the nodes keep the configuration");
+                    "--address, --database, --voters or --zookeeper is missing. Give --address HOST:PORT of any node, or"
+                            + " --database JDBC_URL if the nodes use one. The variable HA_ADMIN_ADDRESS or the file ~/"
+                            + Settings.DEFAULT_FILE + " sets it for all commands");
         } else if (named.size() > 1) {
             throw new IllegalArgumentException(
                     String.join(" and ", named) + " exclude each other; give the one that the nodes use");
         } else if (arguments.has(Database.OPTION)) {
+            if (!mayBeNew) { // after a loss, the only cluster that is left may be another one
+                Database.findCluster(arguments);
+            }
             return new Database(arguments).store(mayBeNew);
         }
+        Locator.locate(arguments);
         return arguments.has(VOTERS) ? voters(arguments) : zooKeeper(arguments);
     }
 
@@ -90,16 +107,29 @@ final class Store {
         }
     }
 
-    static ConfigurationStore zooKeeper(Arguments arguments) {
+    static ConfigurationStore zooKeeper(Arguments arguments) throws IOException {
         ZooKeeperConfigurationStore.Builder builder =
                 ZooKeeperConfigurationStore.builder(arguments.required(ZOOKEEPER));
-        String user = System.getenv("HANDOVER_ZOOKEEPER_USERNAME"); // not an option, since others can see command lines
-        String password = System.getenv("HANDOVER_ZOOKEEPER_PASSWORD");
+        String user = arguments.get(Setting.ZOOKEEPER_USERNAME.option());
+        String password = arguments.get(Setting.ZOOKEEPER_PASSWORD.option());
         if (user != null && password != null) {
             builder.access(ZooKeeperAccess.digest(user, password));
         }
+        if (arguments.has(Setting.ZOOKEEPER_TRUST.option()) || arguments.has(Setting.ZOOKEEPER_KEY.option())) {
+            builder.tls(zooKeeperTls(arguments));
+        }
         String cluster = arguments.get(CLUSTER);
         return cluster == null ? builder.build() : builder.cluster(cluster).build();
+    }
+
+    private static ZooKeeperTls zooKeeperTls(Arguments arguments) throws IOException {
+        ZooKeeperTls tls = ZooKeeperTls.trusting(
+                Path.of(arguments.required(Setting.ZOOKEEPER_TRUST.option())),
+                Objects.toString(arguments.get(Setting.ZOOKEEPER_TRUST_PASSWORD.option()), ""));
+        String key = arguments.get(Setting.ZOOKEEPER_KEY.option());
+        return key == null
+                ? tls
+                : tls.key(Path.of(key), Objects.toString(arguments.get(Setting.ZOOKEEPER_KEY_PASSWORD.option()), ""));
     }
 
     /** Returns the options to check if something is not found in the store. */

@@ -220,7 +220,7 @@ class ArchiveCommandsTest {
         }
         Ran listed = Ran.command("", "archive", "list", "--store", store());
         assertThat(listed.out()).contains("keys: [2026-12]");
-        assertThat(listed.err()).contains("add --database, --voters or --zookeeper");
+        assertThat(listed.err()).contains("add --address or --database");
         String[] verify = {"--store", store(), "--archive-keys"};
         Ran verified = Ran.command("", "archive verify", verify, keyFile("\ufeff" + right + "\r"));
         assertThat(verified.code()).as(verified.out()).isEqualTo(Admin.OK);

@@ -146,7 +146,8 @@ class DatabaseCommandsTest {
         stopNodes();
 
         assertThat(succeed("archive list --store database")).contains("entries ");
-        assertThat(succeed("archive verify --store database")).contains("sound: true");
+        Ran verify = Ran.command("", "archive", "verify", "--database", url);
+        assertThat(verify.out()).as(verify.err()).contains("sound: true");
         Ran restore = admin("archive restore --store database --group g", "--to", directory + "/restored");
         assertThat(restore.code()).isEqualTo(Admin.REFUSED);
         assertThat(restore.err()).contains("group g is disposable", "Start an instance");

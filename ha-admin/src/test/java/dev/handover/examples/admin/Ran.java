@@ -26,12 +26,18 @@ record Ran(int code, String out, String err) {
 
     /** Runs it; {@code typed} is what the operator types. */
     static Ran command(String typed, String... arguments) {
+        return with(Map.of(), typed, arguments);
+    }
+
+    /** Runs it with these environment variables. */
+    static Ran with(Map<String, String> variables, String typed, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         int code = new Admin(
                         new BufferedReader(new StringReader(typed)),
                         new PrintStream(out, true, StandardCharsets.UTF_8),
-                        new PrintStream(err, true, StandardCharsets.UTF_8))
+                        new PrintStream(err, true, StandardCharsets.UTF_8),
+                        variables)
                 .run(List.of(arguments));
         return new Ran(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }

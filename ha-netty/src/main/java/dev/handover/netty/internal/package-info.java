@@ -1,4 +1,7 @@
-/** Internal: what differs between the versions of Netty. No release promises this package. */
+/**
+ * Internal: what differs between the versions of Netty, and the inquiry of {@code ha-admin}. No release promises this
+ * package.
+ */
 @NullMarked
 package dev.handover.netty.internal;
 

@@ -12,6 +12,14 @@ public interface TransportListener {
     Hello hello();
 
     /**
+     * Returns the options with which {@code ha-admin} reaches this node's configuration store, for a tool that knows
+     * only the node's address. They contain no credentials. The default is empty, which means that they are unknown.
+     */
+    default String storeOptions() {
+        return "";
+    }
+
+    /**
      * Checks a peer's greeting.
      *
      * @return null to accept the connection, otherwise the reason to refuse it

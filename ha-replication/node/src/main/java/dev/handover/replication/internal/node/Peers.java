@@ -348,6 +348,11 @@ public final class Peers implements TransportListener {
     }
 
     @Override
+    public String storeOptions() {
+        return node.configurationStore().adminOptions();
+    }
+
+    @Override
     public @Nullable String refusalOf(Hello peer) {
         if (isolated && !peer.node().isTool()) {
             return "node " + node.self() + " is isolated for some seconds, for a drill";

@@ -121,6 +121,11 @@ public final class CuttableTransport implements Transport {
         }
 
         @Override
+        public String storeOptions() {
+            return listener.storeOptions();
+        }
+
+        @Override
         public @Nullable String refusalOf(Hello peer) {
             return cut.test(self, peer.node()) ? "cut" : listener.refusalOf(peer);
         }
