@@ -369,18 +369,23 @@ final class Followership {
             if (to == null || !state.connected.contains(to)) {
                 state.effects.add(new Effect.ReadFailed(readId, Effect.Rejection.NOT_LEADER));
             } else {
-                long requestId = nextRequestId++;
-                reads.put(requestId, readId);
-                state.send(to, new Message.ReadIndexRequest(requestId));
+                long number = nextRequestId++;
+                Message.ReadIndexRequest request = leader != null && !to.equals(NodeId.OTHER_SITE) // R16
+                        ? Message.ReadIndexRequest.confirming(number)
+                        : new Message.ReadIndexRequest(number);
+                reads.put(request.requestId(), readId);
+                state.send(to, request);
             }
         }
     }
 
-    void readIndex(Message.ReadIndexReply reply) {
+    void readIndex(ReplicaId from, Message.ReadIndexReply reply) {
         Long readId = reads.remove(reply.requestId());
         if (readId != null) {
+            // R16: another log on the leader's node may lead an epoch that this replica has left
+            boolean stranger = new Message.ReadIndexRequest(reply.requestId()).confirms() && !from.equals(leader);
             state.effects.add(
-                    reply.readIndex() < 0
+                    reply.readIndex() < 0 || stranger
                             ? new Effect.ReadFailed(readId, Effect.Rejection.NOT_LEADER)
                             : new Effect.ReadReady(readId, reply.readIndex()));
         }

@@ -43,6 +43,11 @@ final class GroupView {
      * @param quorum number of members that are needed, this leader included
      */
     long reached(List<ReplicaId> members, int quorum, Answer answer) {
+        return reached(members, quorum, answer, null);
+    }
+
+    /** Does the same, but counts one replica as if it had answered everything. */
+    long reached(List<ReplicaId> members, int quorum, Answer answer, @Nullable ReplicaId witness) {
         if (quorum <= 1) {
             return Long.MAX_VALUE;
         }
@@ -53,7 +58,7 @@ final class GroupView {
         for (int i = 0; i < members.size(); i++) {
             ReplicaId member = members.get(i);
             if (!member.equals(state.self)) {
-                answers[others++] = answerOf(followers.get(member), answer);
+                answers[others++] = member.equals(witness) ? Long.MAX_VALUE : answerOf(followers.get(member), answer);
             }
         }
         Arrays.sort(answers, 0, others);

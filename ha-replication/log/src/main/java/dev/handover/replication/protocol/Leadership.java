@@ -7,6 +7,7 @@ import dev.handover.Role;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.replication.protocol.internal.state.InvariantViolation;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -305,7 +306,7 @@ final class Leadership {
                     + ", but the log ends at " + state.log.lastIndex());
         }
         follower.probing = false;
-        follower.ackedRound = Math.max(follower.ackedRound, ack.round());
+        reads.answered(follower, ack.round());
         follower.acknowledged(ack.durableIndex(), state.log.lastIndex(), state.now);
         quorum.advance();
         quorum.confirmReads();
@@ -319,7 +320,7 @@ final class Leadership {
         if (follower == null || mismatch.epoch() != group.configuration.epoch()) {
             return;
         }
-        follower.ackedRound = Math.max(follower.ackedRound, mismatch.round());
+        reads.answered(follower, mismatch.round());
         quorum.confirmReads();
         shipping.mismatch(follower, mismatch);
     }
@@ -414,16 +415,22 @@ final class Leadership {
 
     void read(List<Long> readIds) {
         for (long readId : readIds) {
-            reads.add(null, readId);
+            reads.add(null, readId, null);
         }
-        serveReads();
+        serveReads(null);
+    }
+
+    /** R16: returns the lease by which this leader may answer reads now, or null if there is none. */
+    @Nullable
+    Lease lease() {
+        return isServing() && agent.proposal() == null && !quorum.awaitsStore() // R6, R25
+                ? state.leases.current(group.configuration, quorum.grantedNanos())
+                : null;
     }
 
     /** R16: answers reads without a confirmation round if there is a lease. */
     void readLeased(List<Long> readIds) {
-        Lease lease = isServing() && agent.proposal() == null && !quorum.awaitsStore() // R6, R25
-                ? state.leases.current(group.configuration, quorum.grantedNanos())
-                : null;
+        Lease lease = lease();
         if (lease == null) {
             read(readIds);
             return;
@@ -440,23 +447,43 @@ final class Leadership {
         }
     }
 
-    void readIndexRequested(NodeId from, long requestId) {
-        reads.add(from, requestId);
-        serveReads();
-        awaitedOn(from, quorum.isServing() ? state.commitIndex : state.log.lastIndex());
+    /** R16: answers at once if the request itself is confirmation enough, or there is a lease. */
+    void readIndexRequested(ReplicaId from, Message.ReadIndexRequest request) {
+        ReplicaId witness = request.confirms() ? from : null;
+        boolean confirmed = quorum.isServing() && quorum.confirms(reads.round() + 1, witness)
+                || state.leases.isClockTrusted() && lease() != null;
+        if (!confirmed) {
+            reads.add(from.node(), request.requestId(), witness);
+            serveReads(witness);
+        }
+        awaitedOn(from.node(), quorum.isServing() ? state.commitIndex : state.log.lastIndex());
+        FollowerProgress asker = followers.get(from);
+        if (asker != null && asker.sentCommit < state.commitIndex) {
+            shipping.flush(asker); // it has to apply the log up to the read index
+        }
+        if (confirmed) {
+            state.send(from.node(), new Message.ReadIndexReply(request.requestId(), state.commitIndex));
+        }
     }
 
-    private void serveReads() {
+    private void serveReads(@Nullable ReplicaId witness) {
         if (quorum.isServing()) { // R16: only after the leader's own barrier is committed
             reads.serve(state.commitIndex);
         }
         quorum.lookAtReads();
         if (reads.unconfirmed()) {
-            for (FollowerProgress follower : followers.values()) {
-                if (quorum.members().contains(follower.id)) {
-                    follower.busyNanos = state.now;
-                    shipping.heartbeat(follower);
-                }
+            askForRound(witness);
+        }
+    }
+
+    private void askForRound(@Nullable ReplicaId witness) {
+        Collection<ReplicaId> asked = quorum.toAsk(witness);
+        for (FollowerProgress follower : followers.values()) {
+            if (quorum.members().contains(follower.id)) {
+                follower.busyNanos = state.now;
+            }
+            if (asked.contains(follower.id)) {
+                shipping.heartbeat(follower);
             }
         }
     }
@@ -520,6 +547,9 @@ final class Leadership {
         policy.look(group.configuration, followers, state.commitIndex < state.log.lastIndex() || reads.unconfirmed());
         selection.look();
         shipping.tick();
+        if (reads.isLate()) {
+            askForRound(null);
+        }
         for (FollowerProgress follower : followers.values()) {
             if (paused) {
                 follower.restartTimers(state.now); // R7: a pause of the leader is not the followers' fault

@@ -17,10 +17,22 @@ final class Leases {
     /** A read may rely on this term. */
     private boolean used;
 
+    private boolean clockTrusted = true;
+
     private long lastAskedNanos = Long.MIN_VALUE / 2;
 
     Leases(ReplicaState state) {
         this.state = state;
+    }
+
+    /** Sets whether the monotonic clock is known to have counted all time since the present grants were requested. */
+    void trustClock(boolean value) {
+        clockTrusted = value;
+    }
+
+    /** Returns whether another replica may rely on the lease. Unlike this node's reads, it cannot check it later. */
+    boolean isClockTrusted() {
+        return clockTrusted;
     }
 
     private long period(Configuration configuration) {

@@ -178,7 +178,25 @@ public sealed interface Message {
     record Transferred(VersionedConfiguration configuration) implements OfCore {}
 
     /** Sent by a follower: asks up to which index it must have applied the log to answer a read that arrives now. */
-    record ReadIndexRequest(long requestId) implements OfCore {}
+    record ReadIndexRequest(long requestId) implements OfCore {
+        /** The three highest bits of a request that confirms. Earlier releases never reach such numbers. */
+        private static final long CONFIRMING = 0b110L << 61;
+
+        private static final long MARK = 0b111L << 61;
+
+        /** Returns a request with this number that {@link #confirms}. */
+        static ReadIndexRequest confirming(long number) {
+            return new ReadIndexRequest(number & ~MARK | CONFIRMING);
+        }
+
+        /**
+         * Returns whether the sender has heard the receiver as leader of its adopted epoch, and accepts an answer only
+         * from that replica. The request then counts as the sender's confirmation of the read (R16).
+         */
+        boolean confirms() {
+            return (requestId & MARK) == CONFIRMING;
+        }
+    }
 
     /**
      * Answers {@link ReadIndexRequest}.

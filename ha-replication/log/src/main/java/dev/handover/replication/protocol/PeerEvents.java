@@ -197,10 +197,10 @@ final class PeerEvents {
                 leadership.leaseGranted(from, answer);
             }
         } else if (message instanceof Message.ReadIndexReply reply) {
-            following.readIndex(reply);
+            following.readIndex(from, reply);
         } else if (message instanceof Message.ReadIndexRequest request) {
             if (leadership != null) {
-                leadership.readIndexRequested(from.node(), request.requestId());
+                leadership.readIndexRequested(from, request);
             } else {
                 state.send(from.node(), new Message.ReadIndexReply(request.requestId(), -1));
             }

@@ -7,6 +7,8 @@ import dev.handover.Role;
 import dev.handover.event.HaEvent.TakeOverStep;
 import dev.handover.replication.protocol.GroupView.Answer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
@@ -119,12 +121,12 @@ final class Quorum {
     }
 
     /** Returns what enough members have answered: of the old and of the new in-sync set while a change is in doubt. */
-    private long reached(Answer answer) {
+    private long reached(Answer answer, @Nullable ReplicaId witness) {
         Configuration present = group.configuration;
         Configuration proposal = agent.proposal();
-        long reached = group.reached(present.inSync(), present.commitQuorum(), answer);
+        long reached = group.reached(present.inSync(), present.commitQuorum(), answer, witness);
         if (proposal != null) { // R6
-            reached = Math.min(reached, group.reached(proposal.inSync(), proposal.commitQuorum(), answer));
+            reached = Math.min(reached, group.reached(proposal.inSync(), proposal.commitQuorum(), answer, witness));
         }
         return reached;
     }
@@ -180,7 +182,7 @@ final class Quorum {
         if (awaitsStore()) {
             return;
         }
-        long held = Math.min(state.log.durableIndex(), reached(Answer.INDEX));
+        long held = Math.min(state.log.durableIndex(), reached(Answer.INDEX, null));
         if (held < barrierIndex) { // R5
             return;
         }
@@ -233,10 +235,38 @@ final class Quorum {
 
     /** R16: enough members must have answered, in this epoch, to a message that was sent after the read arrived. */
     void confirmReads() {
-        if (!reads.unconfirmed() || awaitsStore()) {
-            return;
+        while (reads.unconfirmed() && confirms(reads.oldestRound(), reads.oldestWitness())) {
+            reads.confirmOldest();
         }
-        long confirmed = reached(Answer.ROUND);
-        reads.confirm(confirmed);
+    }
+
+    /**
+     * R16: returns whether enough members have answered this round.
+     *
+     * @param witness a replica whose own request confirms the read; null if there is none
+     */
+    boolean confirms(long round, @Nullable ReplicaId witness) {
+        long confirmed = reached(Answer.ROUND, witness);
+        return confirmed >= round && !awaitsStore();
+    }
+
+    /** Returns the fastest members that are enough to confirm a read, or all members if those are not known. */
+    Collection<ReplicaId> toAsk(@Nullable ReplicaId witness) {
+        Configuration present = group.configuration;
+        if (agent.proposal() != null || reads.isTimeToAskAll()) {
+            reads.allAsked();
+            return members();
+        }
+        int needed = present.commitQuorum() - (witness != null && present.isInSync(witness) ? 2 : 1);
+        List<ReplicaId> asked = new ArrayList<>();
+        for (ReplicaId member : present.commitsWithoutOne() ? reads.fastest() : members()) {
+            if (asked.size() < needed
+                    && !member.equals(witness)
+                    && present.isInSync(member)
+                    && state.reachable(member)) {
+                asked.add(member);
+            }
+        }
+        return asked.size() < needed ? members() : asked;
     }
 }

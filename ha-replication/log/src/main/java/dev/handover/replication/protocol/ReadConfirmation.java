@@ -1,8 +1,11 @@
 package dev.handover.replication.protocol;
 
 import dev.handover.NodeId;
+import dev.handover.ReplicaId;
+import dev.handover.replication.protocol.internal.state.FastestMembers;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,18 +13,31 @@ import org.jspecify.annotations.Nullable;
  * Practice", section 6.4. A read that arrives starts a round. When enough members have answered a message of that
  * round or a later one, no other replica can have led when the read arrived. The commit index of that moment is
  * therefore recent enough.
+ *
+ * <p>A round goes only to as many members as are needed. All are asked when an answer is late, and once for each
+ * heartbeat interval, which shows the fastest ones.
  */
 final class ReadConfirmation {
     private static final int LIMIT = 1 << 16;
 
-    /** {@code from} is null for a read of this node. Otherwise {@code id} is the request id of the asking node. */
-    private record Waiting(@Nullable NodeId from, long id, long round, long index) {}
+    /** A read that has waited for this time is confirmed with the help of all members. */
+    private static final long LATE_NANOS = 1_000_000;
+
+    /**
+     * A read that is not confirmed yet.
+     *
+     * @param from null for a read of this node. Otherwise {@code id} is the request id of the asking node
+     * @param witness the asking replica, if its request confirms the read
+     */
+    private record Waiting(
+            @Nullable NodeId from, long id, @Nullable ReplicaId witness, long round, long index, long sinceNanos) {}
 
     private final ReplicaState state;
     /** Reads without a round yet. They wait here until the barrier is committed. */
     private final Deque<Waiting> early = new ArrayDeque<>();
 
     private final Deque<Waiting> unconfirmed = new ArrayDeque<>();
+    private final FastestMembers fastest = new FastestMembers();
     private long round;
 
     ReadConfirmation(ReplicaState state) {
@@ -41,8 +57,8 @@ final class ReadConfirmation {
         return !unconfirmed.isEmpty();
     }
 
-    void add(@Nullable NodeId from, long id) {
-        Waiting read = new Waiting(from, id, 0, 0);
+    void add(@Nullable NodeId from, long id, @Nullable ReplicaId witness) {
+        Waiting read = new Waiting(from, id, witness, 0, 0, 0);
         if (early.size() + unconfirmed.size() >= LIMIT) {
             fail(read, Effect.Rejection.OVERLOADED);
         } else {
@@ -57,20 +73,53 @@ final class ReadConfirmation {
         }
         round++;
         for (Waiting read : early) {
-            unconfirmed.add(new Waiting(read.from, read.id, round, commitIndex));
+            unconfirmed.add(new Waiting(read.from, read.id, read.witness, round, commitIndex, state.now));
         }
         early.clear();
     }
 
-    void confirm(long confirmedRound) {
-        while (!unconfirmed.isEmpty() && unconfirmed.getFirst().round <= confirmedRound) {
-            Waiting read = unconfirmed.removeFirst();
-            if (read.from == null) {
-                state.effects.add(new Effect.ReadReady(read.id, read.index));
-            } else {
-                state.send(read.from, new Message.ReadIndexReply(read.id, read.index));
-            }
+    long oldestRound() {
+        return unconfirmed.getFirst().round;
+    }
+
+    @Nullable
+    ReplicaId oldestWitness() {
+        return unconfirmed.getFirst().witness;
+    }
+
+    void confirmOldest() {
+        Waiting read = unconfirmed.removeFirst();
+        if (read.from == null) {
+            state.effects.add(new Effect.ReadReady(read.id, read.index));
+        } else {
+            state.send(read.from, new Message.ReadIndexReply(read.id, read.index));
         }
+    }
+
+    /** A replica has answered a message of this round. */
+    void answered(FollowerProgress follower, long answeredRound) {
+        if (answeredRound > follower.ackedRound) {
+            follower.ackedRound = answeredRound;
+            fastest.answered(follower.id, answeredRound);
+        }
+    }
+
+    List<ReplicaId> fastest() {
+        return fastest.order();
+    }
+
+    void allAsked() {
+        fastest.allAsked(round, state.now);
+    }
+
+    boolean isTimeToAskAll() {
+        return state.now - fastest.askedNanos() >= state.options.heartbeatNanos() || isLate();
+    }
+
+    /** Returns whether a read waits too long for a round that not all members may have got. */
+    boolean isLate() {
+        Waiting oldest = unconfirmed.peekFirst();
+        return oldest != null && oldest.round > fastest.round() && state.now - oldest.sinceNanos >= LATE_NANOS;
     }
 
     void fail(Effect.Rejection reason) {

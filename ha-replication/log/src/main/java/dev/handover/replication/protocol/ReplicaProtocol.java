@@ -126,6 +126,23 @@ public final class ReplicaProtocol {
         state.otherSiteIsOlder = value;
     }
 
+    /**
+     * Sets whether the clock of the ticks has counted all time of the last lease period (R16). It has not after a
+     * machine was suspended. With leases, call this and set the time after each message about reads has arrived.
+     */
+    public void trustClock(boolean value) {
+        state.leases.trustClock(value);
+    }
+
+    /**
+     * Returns this replica's lease, or null if it has none (R16). While the lease {@linkplain Lease#holds holds}, this
+     * log contains everything that is committed. Call this when all effects have been executed.
+     */
+    public @Nullable Lease lease() {
+        Leadership leading = roles.leading();
+        return leading == null || state.ended ? null : leading.lease();
+    }
+
     /** Returns the value of the last {@link Event.HoldFeatureLevel}. */
     public boolean holdsFeatureLevel() {
         return state.featureLevelHeld;

@@ -13,7 +13,10 @@ import dev.handover.Role;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Leases for reads (R16): events in, effects out. Every mutation of these rules is found by a method here; see the profile {@code mutation}. */
+/**
+ * Leases for reads (R16): events in, effects out. Every mutation of these rules is found by a method here; see the
+ * profile {@code mutation}.
+ */
 class LeaseProtocolTest {
     private static final long PERIOD = 1000 * MILLIS;
     private static final ProtocolOptions LEASED = ProtocolOptions.defaults().withLeases(new LeaseOptions(PERIOD, 0.25));
@@ -184,5 +187,19 @@ class LeaseProtocolTest {
         bench.receive(A, new Message.LeaseRequest(3, 80, 0));
         bench.receive(A, new Message.LeaseRequest(3, 81, Long.MAX_VALUE));
         assertThat(bench.sent(Message.LeaseGranted.class)).isEmpty();
+    }
+
+    @Test
+    void shouldAnswerAFollowerByItsLeaseWhileItsClockIsTrusted() {
+        CoreBench bench = leader();
+        grant(bench, asked(bench));
+        bench.forget();
+        bench.receive(B, new Message.ReadIndexRequest(7));
+        assertThat(bench.sent(Message.class)).containsExactly(new Message.ReadIndexReply(7, bench.core.commitIndex()));
+
+        bench.forget();
+        bench.core.trustClock(false);
+        bench.receive(B, new Message.ReadIndexRequest(8));
+        assertThat(bench.sent(Message.ReadIndexReply.class)).isEmpty();
     }
 }

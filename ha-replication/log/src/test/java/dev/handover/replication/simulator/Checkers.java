@@ -202,6 +202,15 @@ final class Checkers {
         reads.byLease(replica, read);
     }
 
+    /** Checks the leases that hold at this moment, also those of paused processes. */
+    void leases() {
+        for (SimReplica replica : sim.replicas) {
+            if (replica.isRunning() && replica.shell().holdsLease()) {
+                reads.leaseHolds(replica);
+            }
+        }
+    }
+
     /** Reads that were answered under a lease. */
     long leasedReads() {
         return leasedReads;

@@ -4,7 +4,10 @@ import dev.handover.replication.protocol.Effect;
 import java.util.HashMap;
 import java.util.Map;
 
-/** I6, I7: a linearizable read sees everything that anybody considered committed when it arrived, and a leader confirms none before its barrier. */
+/**
+ * I6, I7: a linearizable read sees everything that anybody considered committed when it arrived, and a leader confirms
+ * none before its barrier.
+ */
 final class ReadChecker {
     private final CommitChecker commits;
     private final Map<Long, Long> floors = new HashMap<>();
@@ -25,6 +28,15 @@ final class ReadChecker {
                 "I6",
                 replica.node() + " answers a read by " + read.lease() + " at " + read.index() + " that arrived when "
                         + floor + " was committed");
+    }
+
+    /** I14: the log of a replica with a lease contains everything that is committed. */
+    void leaseHolds(SimReplica replica) {
+        long index = commits.lastIndex();
+        SimFailure.unless(
+                replica.log().chainAt(index) == commits.chainAt(index),
+                "I14",
+                () -> replica.node() + " holds a lease, but lacks the committed entry " + index);
     }
 
     void ready(Checkers.Observed process, Effect.ReadReady ready) {

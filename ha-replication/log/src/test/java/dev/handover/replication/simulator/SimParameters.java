@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The world of one seed. Every seed enables another subset of what can go wrong, at other rates, so that rare combinations are met too
- * ("swarm testing"; Groce et al., 2012). Times in nanoseconds of the simulated clock.
+ * The world of one seed. Every seed enables another subset of what can go wrong, at other rates, so that rare
+ * combinations are met too ("swarm testing"; Groce et al., 2012). Times in nanoseconds of the simulated clock.
  */
 final class SimParameters {
     /** What the world is like that the seed draws. */
@@ -21,7 +21,10 @@ final class SimParameters {
         FOUL,
         /** Clocks differ farther: reads by leases may be stale, and the checkers must say so. */
         CLOCKS_BEYOND_THE_ALLOWANCE,
-        /** Nothing goes wrong by chance, and clients never rest: for tests that do something to it and look at the clock. */
+        /**
+         * Nothing goes wrong by chance, and clients never rest: for tests that do something to it and look at the
+         * clock.
+         */
         CALM
     }
 
@@ -102,6 +105,7 @@ final class SimParameters {
         double slowest = 1 - drift * leaseDice.below(100) / 100;
         slowestClock = !leases ? 0.7 : weather == Weather.CLOCKS_BEYOND_THE_ALLOWANCE ? 0.5 : slowest;
         fastestClock = !leases ? 1.4 : weather == Weather.CLOCKS_BEYOND_THE_ALLOWANCE ? 2 : slowest / (1 - drift);
+        long longestLease = (weather == Weather.CLOCKS_BEYOND_THE_ALLOWANCE ? 2 : 10) * failure;
         options = new ProtocolOptions(
                 heartbeat,
                 failure,
@@ -117,7 +121,7 @@ final class SimParameters {
                 calm ? 1_000_000 : dice.scale(65, 1_000_000),
                 calm ? 4096 : dice.scale(1, 4096),
                 dice.chance(0.5) ? 0 : dice.scale(1, 200),
-                leases ? new LeaseOptions(leaseDice.scale(failure, 10 * failure), drift) : LeaseOptions.OFF);
+                leases ? new LeaseOptions(leaseDice.scale(failure, longestLease), drift) : LeaseOptions.OFF);
         leasedShare = leases ? 0.9 : 0;
         tickNanos = Math.min(heartbeat / 2, dice.scale(2 * MILLI, 10 * MILLI));
         long think = dice.scale(200 * MICRO, 20 * MILLI);
@@ -147,7 +151,7 @@ final class SimParameters {
 
         forceNanos = calm ? 100 * MICRO : dice.scale(20 * MICRO, 5 * MILLI);
         applyNanos = dice.scale(5 * MICRO, 2 * MILLI);
-        skewed = dice.chance(0.5);
+        skewed = dice.chance(0.5) || weather == Weather.CLOCKS_BEYOND_THE_ALLOWANCE;
         snapshotRate = dice.rate(0.3);
 
         faultEveryNanos = dice.scale(8 * MILLI, 300 * MILLI);

@@ -387,6 +387,10 @@ final class SimReplica {
             sim.appliers().check(this, effect);
             perform(effect);
         }
+        if (sim.parameters.leases && running) {
+            shell.publish(core.lease());
+            sim.checkers.leases();
+        }
     }
 
     /** First index that the core may still read; what the disk has is perhaps more. */

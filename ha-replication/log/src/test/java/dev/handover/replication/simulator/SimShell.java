@@ -2,6 +2,7 @@ package dev.handover.replication.simulator;
 
 import dev.handover.replication.protocol.Effect;
 import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.Lease;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.Proposed;
@@ -56,6 +57,8 @@ final class SimShell {
     private final TreeMap<Long, List<Runnable>> readable = new TreeMap<>();
 
     private long droppedTerm;
+    /** The lease that callers' threads rely on; null if there is none. */
+    private Lease published;
 
     /** Those that the core asked for itself, and that have ended. */
     private final Set<Long> ownTransfers = new HashSet<>();
@@ -71,6 +74,15 @@ final class SimShell {
 
     long digest() {
         return machine.digest();
+    }
+
+    void publish(Lease lease) {
+        published = lease;
+    }
+
+    /** Returns whether a caller could read this replica's copy now without asking the core. */
+    boolean holdsLease() {
+        return published != null && published.holds(droppedTerm, replica.clock());
     }
 
     long transferAsked() {

@@ -46,7 +46,7 @@ class SimulatorTest {
     @Test
     void shouldFindStaleReadsWhereClocksDifferFartherThanAllowed() {
         String found = "";
-        long seed = 1850; // the next that shows it is not far
+        long seed = 0;
         while (found.isEmpty() && ++seed <= 4000) {
             Simulation.Result result = Simulation.run(seed, 2000, SimParameters.Weather.CLOCKS_BEYOND_THE_ALLOWANCE);
             found = result.failure() == null
@@ -54,6 +54,6 @@ class SimulatorTest {
                     : String.valueOf(result.failure().getMessage());
         }
         System.out.println("simulator: clocks beyond the allowance: seed " + seed + ": " + found);
-        assertThat(found).containsAnyOf("I6", "I12");
+        assertThat(found).containsAnyOf("I6", "I12", "I14");
     }
 }

@@ -19,8 +19,8 @@ public final class SpareMutations {
                     "r5-spare-own-disk",
                     "does without its own disk",
                     "Quorum.java",
-                    "long held = Math.min(state.log.durableIndex(), reached(Answer.INDEX));",
-                    "long held = Math.min(state.log.lastIndex(), reached(Answer.INDEX));"),
+                    "long held = Math.min(state.log.durableIndex(), reached(Answer.INDEX, null));",
+                    "long held = Math.min(state.log.lastIndex(), reached(Answer.INDEX, null));"),
             new Mutation(
                     "R5",
                     "r5-spare-waits-for-all",
