@@ -11,6 +11,7 @@ import dev.handover.StaleReadException;
 import dev.handover.internal.Environment;
 import dev.handover.internal.RefusedEpoch;
 import dev.handover.replication.internal.HostedStateMachine;
+import dev.handover.replication.internal.OwnCopy;
 import dev.handover.replication.internal.SharedStateLevel;
 import dev.handover.replication.internal.calls.CallerSession;
 import dev.handover.replication.internal.calls.EventLoopPort;
@@ -39,7 +40,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The user's view of a {@link Replica}. */
-final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLevel.Holder {
+final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLevel.Holder, OwnCopy {
     private static final int MAX_SESSIONS = 4096;
     private static final Duration MAX_STALENESS = Duration.ofDays(30);
 
@@ -192,6 +193,14 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
         return read(reader, read -> begin(read, consistency, null));
     }
 
+    @Override
+    public CompletableFuture<?> whenCurrent() {
+        return read(() -> true, read -> {
+            read.hasWaiter = true;
+            begin(read, Consistency.LINEARIZABLE, null);
+        });
+    }
+
     /** Reads for a caller's event loop, in its session. */
     <T> CompletableFuture<T> read(Consistency consistency, Supplier<T> reader, CallerSession session) {
         EventLoopPort port = Objects.requireNonNull(session.port, "port");
@@ -215,10 +224,14 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
         HandoverException removal = replica.removal();
         if (removal != null) {
             read.fail(removal);
-        } else if (!(port == null ? node.loop().post(read) : node.loop().postQuietly(read))) {
+        } else if (!node.loop().postQuietly(read)) {
             read.fail(closed());
         } else if (port != null) {
             port.stepAfterTurn();
+        } else if (node.options().protocol().leases().periodNanos() == 0) {
+            node.loop().stepSoon();
+        } else {
+            node.loop().wakeForTasks(); // there is probably nothing to send
         }
     }
 

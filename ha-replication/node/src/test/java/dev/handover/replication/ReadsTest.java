@@ -18,6 +18,7 @@ import dev.handover.replication.history.Linearizability;
 import dev.handover.replication.history.Operation;
 import dev.handover.replication.history.SequentialModel;
 import dev.handover.replication.history.Verdict;
+import dev.handover.replication.internal.OwnCopy;
 import dev.handover.replication.protocol.Message;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -104,6 +105,37 @@ class ReadsTest {
             assertThat(requestsOf(follower)).as("confirmed with the leader").isGreaterThan(before);
         }
         assertThat(forwards).as("no query was sent to the leader").hasValue(0);
+    }
+
+    @Test
+    void shouldNeedTwoMessagesForAReadOnAnyOfThreeNodes() throws Exception {
+        List<Running> nodes = cluster.startInSync("a", "b", "c");
+        Await.until(
+                "a spare replica",
+                () -> cluster.store.configuration(GROUP).orElseThrow().commitsWithoutOne());
+        get(nodes.get(0).log().submit(bytes("x")));
+        for (Running node : nodes) {
+            long before = appends.get() + requestsOf(node);
+            for (int i = 0; i < 100; i++) {
+                get(node.log().query(bytes("x")));
+            }
+            assertThat(appends.get() + requestsOf(node) - before)
+                    .as(
+                            "questions for the reads on %s, each with one answer",
+                            node.node().id())
+                    .isBetween(100L, 120L);
+        }
+    }
+
+    @Test
+    void shouldReleaseACallerThatReadsTheStateItselfOnlyAfterEverythingIsApplied() throws Exception {
+        List<Running> nodes = cluster.startInSync("a", "b", "c");
+        for (int i = 0; i < 60; i++) {
+            get(nodes.get(i % 2).log().submit(bytes("x" + i)));
+            Running reader = nodes.get(i % 3);
+            get(((OwnCopy) reader.log()).whenCurrent());
+            assertThat(reader.journal().commands).contains("x" + i);
+        }
     }
 
     private record Write(long value) {}

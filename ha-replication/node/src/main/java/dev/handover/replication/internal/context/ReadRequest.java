@@ -60,6 +60,9 @@ public final class ReadRequest<T> extends Task implements Applier.Question {
     /** Whether the read was confirmed, and waits only for the state machine. Belongs to the event loop. */
     public boolean confirmed;
 
+    /** Whether a thread waits for the future and then reads the state itself. Set before the read is posted. */
+    public boolean hasWaiter;
+
     public ReadRequest(Owner owner, long deadlineNanos, boolean needsState, Supplier<T> reader) {
         this.owner = owner;
         this.needsState = needsState;
@@ -101,6 +104,18 @@ public final class ReadRequest<T> extends Task implements Applier.Question {
     @Override
     public void run() {
         owner.arrived(this);
+    }
+
+    /**
+     * Answers without the applier if this only wakes a thread, and returns whether it has. On the event loop, when the
+     * state is fresh enough.
+     */
+    public boolean releaseWaiter() {
+        if (hasWaiter) {
+            leave();
+            future.complete(null);
+        }
+        return hasWaiter;
     }
 
     /** Runs the read on the state machine, and answers. On the applier thread. */

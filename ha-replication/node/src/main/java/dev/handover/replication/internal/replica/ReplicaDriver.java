@@ -55,6 +55,8 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
     /** Nodes on which a caller waits for the node's own copy, which may be a standby; null if there are no standbys. */
     private final @Nullable List<NodeId> awaiting;
 
+    private final boolean hasLeases;
+
     private boolean touched;
     private boolean ticked;
     private boolean toldOfRest;
@@ -69,6 +71,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
         shutdown = replica.shutdown();
         boolean limited = ReplicaLimits.of(node.options().attributes()) != ReplicaLimit.NONE;
         awaiting = limited && replica.hosted() != null ? new ArrayList<>() : null;
+        hasLeases = node.options().protocol().leases().periodNanos() > 0;
         calls = replica.calls();
         requests = calls.requests();
         replies = calls.replies();
@@ -143,6 +146,9 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
                     && readiness.state() == Message.ReadinessState.STOPPING) {
                 stops(from);
             }
+            if (message instanceof Message.LeaseRequest || hasLeases && message instanceof Message.ReadIndexRequest) {
+                tellLeaseTime();
+            }
             step(new Event.Received(envelope.from(), forCore));
         } else if (message instanceof Message.SnapshotChunk chunk) {
             snapshots.received(envelope.from(), chunk);
@@ -162,6 +168,18 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
                 shutdown.defect(e);
             }
             touch();
+        }
+    }
+
+    /** R16: a lease is counted from a time after its message has arrived, also if the process has just paused. */
+    private void tellLeaseTime() {
+        try {
+            if (!shutdown.ended) {
+                steps.takeApplied(true);
+                core.trustClock(requests.reads().trustsClock());
+            }
+        } catch (RuntimeException | Error e) {
+            shutdown.defect(e);
         }
     }
 
@@ -372,6 +390,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
                     effects.execute(steps.takeEffects());
                 }
                 requests.proposed();
+                askForReads(); // those that have waited for the answer to the previous ones
             } while (steps.hasEffects());
             if (awaiting != null) {
                 serveAwaiting(awaiting);
@@ -398,8 +417,15 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
             // Commands that wait after a fault were never sent, and fail with that information.
             requests.propose(nowNanos(), core.role().leads(), gate == SiteLink.Gate.DRAINING, room, steps);
         }
-        for (Event ask : requests.reads().flush(nowNanos())) {
-            steps.ask(ask);
+        askForReads();
+    }
+
+    private void askForReads() {
+        ReplicaSite site = replica.site();
+        if (!shutdown.ended && (site == null || site.gate() != SiteLink.Gate.SEALED)) {
+            for (Event ask : requests.reads().flush(nowNanos())) {
+                steps.ask(ask);
+            }
         }
     }
 

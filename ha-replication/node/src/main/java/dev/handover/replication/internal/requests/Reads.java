@@ -34,6 +34,12 @@ public final class Reads implements ReadRequest.Owner {
     /** The round trip to the other site may be longer than the failure time-out. Its link repeats lost requests. */
     private static final long OTHER_SITE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /**
+     * While the leader answers within this time, reads wait for the answer to the previous request, and then share
+     * the next one. They do not wait for an answer that is late.
+     */
+    private static final long SHARING_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
     private record Asked(long atNanos, List<ReadRequest<?>> reads) {}
 
     private final ReplicaContext replica;
@@ -50,6 +56,9 @@ public final class Reads implements ReadRequest.Owner {
     private final Deque<ReadRequest<?>> byDeadline = new ArrayDeque<>();
     private long lastReadId;
     private boolean waiting;
+
+    /** The time that the last confirmation took. */
+    private long roundTripNanos;
 
     /** @param droppedLease returns the last lease term that was revoked; leases up to this term are not valid */
     Reads(ReplicaContext replica, NodeOptions options, Completions completions, LongSupplier droppedLease) {
@@ -131,7 +140,7 @@ public final class Reads implements ReadRequest.Owner {
 
     /** Returns the events that request confirmation of the waiting reads from the core. */
     public List<Event> flush(long nowNanos) {
-        if (waiting || (fresh.isEmpty() && byRound.isEmpty())) {
+        if (waiting || (fresh.isEmpty() && byRound.isEmpty()) || expectsAnswer(nowNanos)) {
             return List.of();
         }
         List<Event> events = new ArrayList<>();
@@ -147,6 +156,16 @@ public final class Reads implements ReadRequest.Owner {
             byRound = new ArrayList<>();
         }
         return events;
+    }
+
+    private boolean expectsAnswer(long nowNanos) {
+        Asked last = asked.get(lastReadId);
+        return last != null && roundTripNanos < SHARING_NANOS && nowNanos - last.atNanos < SHARING_NANOS;
+    }
+
+    /** Returns whether the monotonic clock has counted all the time that a lease may have run. */
+    public boolean trustsClock() {
+        return leaseClock != null && !leaseClock.hasJumped();
     }
 
     private long number(long nowNanos, List<ReadRequest<?>> reads) {
@@ -172,6 +191,9 @@ public final class Reads implements ReadRequest.Owner {
         }
         long offset = clock.leastOffset();
         BooleanSupplier holds = () -> effect.lease().holds(droppedLease.getAsLong(), clock.nowNanos(offset));
+        if (state.isReadable(effect.index()) && holds.getAsBoolean() && releaseWaiters(batch.reads)) {
+            return;
+        }
         applier.run(() -> {
             if (holds.getAsBoolean()) { // no other leader had committed anything when the reads were requested
                 state.localReads().proved(effect.index(), batch.atNanos);
@@ -193,6 +215,10 @@ public final class Reads implements ReadRequest.Owner {
         if (batch == null) {
             return;
         }
+        roundTripNanos = node.loop().nowNanos() - batch.atNanos;
+        if (state.isReadable(index) && releaseWaiters(batch.reads)) {
+            return;
+        }
         applier.run(() -> state.localReads().proved(index, batch.atNanos));
         List<ReadRequest<?>> needState = new ArrayList<>(batch.reads.size());
         for (ReadRequest<?> read : batch.reads) {
@@ -210,6 +236,12 @@ public final class Reads implements ReadRequest.Owner {
                 }
             });
         }
+    }
+
+    /** Releases and removes the callers that read the state themselves. Returns whether no other read is left. */
+    private static boolean releaseWaiters(List<ReadRequest<?>> reads) {
+        reads.removeIf(ReadRequest::releaseWaiter);
+        return reads.isEmpty();
     }
 
     void failed(long readId, Rejection reason) {

@@ -144,6 +144,9 @@ public final class GroupApplier {
 
     private volatile long appliedIndex;
 
+    /** The applied index while the state is known to be sound; otherwise -1. */
+    private volatile long readableIndex = -1;
+
     public GroupApplier(ReplicaContext replica, Owner owner, StateMachine stateMachine) {
         this.replica = replica;
         this.owner = owner;
@@ -244,8 +247,10 @@ public final class GroupApplier {
     }
 
     private void restoreOrFail(Restore restore, SnapshotPosition at) {
+        readableIndex = -1;
         try {
             restore.run();
+            readableIndex = appliedIndex;
         } catch (Throwable e) {
             failed = true;
             owner.applicationFailed(
@@ -279,6 +284,7 @@ public final class GroupApplier {
             try {
                 checkSkipped();
             } catch (IllegalStateException e) {
+                readableIndex = -1;
                 failed = true;
                 owner.applicationFailed(String.valueOf(e.getMessage()), e);
             }
@@ -363,6 +369,11 @@ public final class GroupApplier {
         return appliedIndex;
     }
 
+    /** Returns whether everything up to the index is applied, and the state may be read. Any thread. */
+    public boolean isReadable(long index) {
+        return index <= readableIndex;
+    }
+
     /** Applies committed entries and answers the callers that wait for them. */
     void apply(List<LogEntry> entries, @Nullable Origin @Nullable [] waiting) {
         if (failed || stopped != null) {
@@ -412,6 +423,7 @@ public final class GroupApplier {
             appliedIndex = last.index();
         }
         boolean isWhole = !failed;
+        readableIndex = isWhole ? appliedIndex : -1;
         send(replies);
         give(answers, results, bytes, isWhole);
         tellLeadership();
@@ -664,6 +676,7 @@ public final class GroupApplier {
     public void stop(HandoverException reason) {
         leadership(0);
         stopped = reason;
+        readableIndex = -1;
         outbox.end();
         snapshots.stop();
         for (WaitingRead waiting : reads) {
