@@ -1,7 +1,9 @@
 package dev.handover;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the members of a group must agree on: which replica leads, and which replicas must hold an entry before it is
@@ -198,5 +200,28 @@ public record Configuration(
     /** Returns whether this replica is in the in-sync set, with the same node and the same log. */
     public boolean isInSync(ReplicaId replica) {
         return inSync.contains(replica);
+    }
+
+    // Written out, because generating the implicit methods would slow the start.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Configuration that
+                && lineage.equals(that.lineage)
+                && epoch == that.epoch
+                && leader.equals(that.leader)
+                && inSync.equals(that.inSync)
+                && minInSync == that.minInSync
+                && featureLevel == that.featureLevel
+                && nonce.equals(that.nonce)
+                && reason.equals(that.reason)
+                && leaseNanos == that.leaseNanos
+                && removed.equals(that.removed)
+                && spare == that.spare;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(
+                lineage, epoch, leader, inSync, minInSync, featureLevel, nonce, reason, leaseNanos, removed, spare);
     }
 }

@@ -1,5 +1,7 @@
 package dev.handover;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Identifies a group: a replicated log and its replicas.
  *
@@ -28,5 +30,16 @@ public record GroupId(String value) implements Comparable<GroupId> {
     @Override
     public String toString() {
         return value;
+    }
+
+    // Written out, because generating the implicit methods would slow the start.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof GroupId that && value.equals(that.value);
+    }
+
+    @Override
+    public int hashCode() {
+        return value.hashCode();
     }
 }

@@ -1,5 +1,7 @@
 package dev.handover;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Identifies one node: a running process of the application. The name is unique in the cluster and stays the same after
  * a restart.
@@ -42,5 +44,16 @@ public record NodeId(String value) implements Comparable<NodeId> {
     @Override
     public String toString() {
         return value;
+    }
+
+    // Written out, because generating the implicit methods would slow the start.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof NodeId that && value.equals(that.value);
+    }
+
+    @Override
+    public int hashCode() {
+        return value.hashCode();
     }
 }

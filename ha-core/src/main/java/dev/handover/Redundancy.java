@@ -2,7 +2,9 @@ package dev.handover;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The number of copies that a group has of its acknowledged commands, and the missing nodes.
@@ -41,5 +43,20 @@ public record Redundancy(Level level, List<NodeId> inSync, int minInSync, List<N
                 ? Level.REFUSING
                 : inSync.size() == 1 ? Level.LAST_COPY : missing.isEmpty() ? Level.FULL : Level.REDUCED;
         return new Redundancy(level, inSync, configuration.minInSync(), List.copyOf(missing));
+    }
+
+    // Written out, because generating the implicit methods would slow the start.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Redundancy that
+                && level.equals(that.level)
+                && inSync.equals(that.inSync)
+                && minInSync == that.minInSync
+                && missing.equals(that.missing);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(level, inSync, minInSync, missing);
     }
 }

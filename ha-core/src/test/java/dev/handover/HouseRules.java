@@ -10,6 +10,9 @@ import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaMethod;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.domain.properties.HasOwner;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -119,6 +122,7 @@ public final class HouseRules {
                 .as("uses of the JDK's common pool, which the application may block; use Timers or an executor")
                 .isEmpty();
         checkPackageCircles(classes);
+        checkEqualityOfRecords(classes);
         assertThat(FileCircles.largerThan(LARGEST_CIRCLE, classes))
                 .as("more than %d files of one package that all depend on each other", LARGEST_CIRCLE)
                 .isEmpty();
@@ -147,6 +151,29 @@ public final class HouseRules {
                 }
             }
         });
+    }
+
+    /**
+     * An {@code equals} that replaces the implicit one of a record must not forget a component that is added later.
+     * Records with arrays define their own equality.
+     */
+    private static void checkEqualityOfRecords(JavaClasses classes) {
+        for (JavaClass type : classes) {
+            List<JavaField> components = type.getFields().stream()
+                    .filter(field -> !field.getModifiers().contains(JavaModifier.STATIC))
+                    .toList();
+            if (type.isRecord()
+                    && components.stream().noneMatch(field -> field.getRawType().isArray())) {
+                JavaMethod equals = type.getMethod("equals", Object.class);
+                if (!equals.getModifiers().contains(JavaModifier.FINAL)) { // the implicit method is final
+                    assertThat(equals.getFieldAccesses())
+                            .as("fields that %s compares", equals.getFullName())
+                            .extracting(JavaAccess::getName)
+                            .containsAll(
+                                    components.stream().map(JavaField::getName).toList());
+                }
+            }
+        }
     }
 
     /** Internal packages use the values of their API, and its entry points use them. No other circle is allowed. */

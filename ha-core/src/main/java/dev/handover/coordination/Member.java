@@ -4,8 +4,10 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The announcement of a node. It says where to find the node, and is no proof that the node is alive.
@@ -42,5 +44,23 @@ public record Member(
     /** Creates a member without attributes. */
     public Member(NodeId node, String host, int port, int protocolVersion, int featureLevel, Map<GroupId, UUID> logs) {
         this(node, host, port, protocolVersion, featureLevel, logs, Map.of());
+    }
+
+    // Written out, because generating the implicit methods would slow the start.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Member that
+                && node.equals(that.node)
+                && host.equals(that.host)
+                && port == that.port
+                && protocolVersion == that.protocolVersion
+                && featureLevel == that.featureLevel
+                && logs.equals(that.logs)
+                && attributes.equals(that.attributes);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(node, host, port, protocolVersion, featureLevel, logs, attributes);
     }
 }

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a node knows of the voters, the nodes that keep the configuration of groups. Most of them must answer for a
@@ -53,5 +54,16 @@ public record VoterStatus(List<NodeId> voters, SortedMap<NodeId, String> missing
                                 ? ". Start the missing voters, or name other nodes in their place"
                                 : ". Start the missing voters. If they run, compare their node ids and addresses with the voters setting")
                 .toString();
+    }
+
+    // Written out, because generating the implicit methods would slow the start.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof VoterStatus that && voters.equals(that.voters) && missing.equals(that.missing);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * voters.hashCode() + missing.hashCode();
     }
 }

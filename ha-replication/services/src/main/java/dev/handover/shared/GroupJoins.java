@@ -10,13 +10,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the calls of a process that join the same group on the same node take turns. Otherwise, one that fails would
  * leave the group that another one has just returned. It keeps nothing of a call that has ended.
  */
 final class GroupJoins {
-    private record Key(HaNode node, GroupId group) {}
+    private record Key(HaNode node, GroupId group) {
+        // Written out, because generating the implicit methods would slow the start.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Key that && node.equals(that.node) && group.equals(that.group);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * node.hashCode() + group.hashCode();
+        }
+    }
 
     private final Environment environment;
     private final Map<Key, CompletableFuture<Boolean>> running = new ConcurrentHashMap<>();

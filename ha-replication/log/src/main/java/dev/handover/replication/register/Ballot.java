@@ -1,6 +1,8 @@
 package dev.handover.replication.register;
 
+import java.util.Objects;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The number of one attempt to change a register. No two attempts have the same one, and a later attempt of the same
@@ -32,5 +34,19 @@ public record Ballot(long list, long counter, UUID process) implements Comparabl
     /** Returns whether this ballot is higher than the other one. */
     boolean isAbove(Ballot other) {
         return compareTo(other) > 0;
+    }
+
+    // Written out, because generating the implicit methods would slow the start.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Ballot that
+                && list == that.list
+                && counter == that.counter
+                && process.equals(that.process);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(list, counter, process);
     }
 }

@@ -3,8 +3,10 @@ package dev.handover.replication.register;
 import dev.handover.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The voters that decide at present. The setting of the nodes says who should vote; what counts is this list.
@@ -27,6 +29,17 @@ public record VoterList(UUID store, long number, List<Seat> seats, List<Seat> be
             int byNode = node.compareTo(other.node);
             return byNode != 0 ? byNode : voter.compareTo(other.voter);
         }
+
+        // Written out, because generating the implicit methods would slow the start.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Seat that && node.equals(that.node) && voter.equals(that.voter);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * node.hashCode() + voter.hashCode();
+        }
     }
 
     /** Sorts the voters. */
@@ -47,11 +60,21 @@ public record VoterList(UUID store, long number, List<Seat> seats, List<Seat> be
 
     /** Returns the voter on this node. */
     public Optional<Seat> seat(NodeId node) {
-        return seats.stream().filter(seat -> seat.node.equals(node)).findAny();
+        for (Seat seat : seats) {
+            if (seat.node.equals(node)) {
+                return Optional.of(seat);
+            }
+        }
+        return Optional.empty();
     }
 
     boolean has(UUID voter) {
-        return seats.stream().anyMatch(seat -> seat.voter.equals(voter));
+        for (Seat seat : seats) {
+            if (seat.voter.equals(voter)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the number of voters that decide. */
@@ -121,5 +144,20 @@ public record VoterList(UUID store, long number, List<Seat> seats, List<Seat> be
     @Override
     public String toString() {
         return "list " + number + " " + seats.stream().map(Seat::node).toList();
+    }
+
+    // Written out, because generating the implicit methods would slow the start.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof VoterList that
+                && store.equals(that.store)
+                && number == that.number
+                && seats.equals(that.seats)
+                && before.equals(that.before);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(store, number, seats, before);
     }
 }

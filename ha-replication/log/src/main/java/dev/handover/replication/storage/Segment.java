@@ -3,6 +3,7 @@ package dev.handover.replication.storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -91,5 +92,21 @@ record Segment(Path path, long start, long size, boolean sparse, boolean usedBef
             throw new DamagedLogException(path + " has " + length + " bytes and should have " + segment.size);
         }
         return segment;
+    }
+
+    // Written out, because generating the implicit methods would slow the start.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Segment that
+                && path.equals(that.path)
+                && start == that.start
+                && size == that.size
+                && sparse == that.sparse
+                && usedBefore == that.usedBefore;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(path, start, size, sparse, usedBefore);
     }
 }

@@ -2,6 +2,7 @@ package dev.handover.replication.voters;
 
 import dev.handover.replication.register.RegisterMessage;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -37,5 +38,16 @@ record Introduction(@Nullable UUID store, boolean orphan) {
             throw new IllegalArgumentException("'" + text + "' is no introduction");
         }
         return new Introduction(words[1].equals(NONE) ? null : UUID.fromString(words[1]), words[2].equals("true"));
+    }
+
+    // Written out, because generating the implicit methods would slow the start.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Introduction that && Objects.equals(store, that.store) && orphan == that.orphan;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Objects.hashCode(store) + Boolean.hashCode(orphan);
     }
 }
