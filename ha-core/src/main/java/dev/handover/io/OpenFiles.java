@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class OpenFiles {
     private static final int MOST_RESERVED = 256;
     private static final long COUNTED_FOR_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final OpenFiles OF_PROCESS = new OpenFiles(new Process());
+    private static final OpenFiles OF_PROCESS = new OpenFiles(ProcFiles.exist() ? new ProcFiles() : new Process());
 
     /** Provides the numbers. */
     interface Source {

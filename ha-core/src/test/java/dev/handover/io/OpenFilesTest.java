@@ -61,6 +61,18 @@ class OpenFilesTest {
     }
 
     @Test
+    void shouldReadTheSoftLimitOfLinux() {
+        String before = "Max processes             96124                96124                processes \n";
+        String after = "              files     \nMax locked memory         8388608              8388608   bytes \n";
+
+        assertThat(ProcFiles.limitIn(before + "Max open files            1024                 524288" + after))
+                .isEqualTo(1024);
+        assertThat(ProcFiles.limitIn(before + "Max open files            unlimited            unlimited" + after))
+                .isEqualTo(Long.MAX_VALUE);
+        assertThat(ProcFiles.limitIn(before)).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
     void shouldHaveRoomInThisProcess() {
         assertThat(OpenFiles.hasRoomForConnection()).isTrue();
         assertThat(OpenFiles.areUsedUp()).isFalse();
