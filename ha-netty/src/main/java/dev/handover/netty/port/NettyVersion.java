@@ -50,9 +50,13 @@ public final class NettyVersion {
      */
     public static void check() {
         SortedSet<String> found = new TreeSet<>(versions().values());
-        boolean isMixed =
-                found.stream().map(OF_4_1.asMatchPredicate()::test).distinct().count() > 1;
-        if (isMixed || found.stream().anyMatch(NettyVersion::isTooOld)) {
+        int of41 = 0;
+        boolean isTooOld = false;
+        for (String version : found) {
+            of41 += OF_4_1.matcher(version).matches() ? 1 : 0;
+            isTooOld |= isTooOld(version);
+        }
+        if (isTooOld || of41 > 0 && of41 < found.size()) {
             throw new IllegalStateException("Handover needs either Netty 4.2, or 4.1 from 4.1." + OLDEST_PATCH
                     + " on, and the class path has " + String.join(" and ", found)
                     + ", probably because of a framework's dependency management. Maven with spring-boot-starter-parent:"

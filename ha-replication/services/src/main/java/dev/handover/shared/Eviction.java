@@ -25,18 +25,18 @@ final class Eviction {
     /** How many entries a command evicts beyond the bytes that it has added, so that none stalls the node. */
     static final int MOST_EXTRA = 1000;
 
-    private static final Comparator<Slot> BY_AGE =
-            Comparator.comparingLong(Slot::version).thenComparing(Slot::key);
-    private static final Comparator<Slot> BY_END =
-            Comparator.comparingLong(Slot::dueMillis).thenComparing(Slot::key);
-
-    private record Slot(String key, long version, long dueMillis) {}
+    private record Slot(String key, long version, long dueMillis) {
+        static final Comparator<Slot> BY_AGE =
+                Comparator.comparingLong(Slot::version).thenComparing(Slot::key);
+        static final Comparator<Slot> BY_END =
+                Comparator.comparingLong(Slot::dueMillis).thenComparing(Slot::key);
+    }
 
     /** The entries of one cache in the order of eviction. */
     private static final class Order {
         final String name;
-        final TreeSet<Slot> byAge = new TreeSet<>(BY_AGE);
-        final TreeSet<Slot> byEnd = new TreeSet<>(BY_END);
+        final TreeSet<Slot> byAge = new TreeSet<>(Slot.BY_AGE);
+        final TreeSet<Slot> byEnd = new TreeSet<>(Slot.BY_END);
         long bytes;
 
         Order(String name) {

@@ -92,7 +92,9 @@ final class RecordHeader {
      */
     static int find(byte[] source, int from, int to) {
         int at = from;
-        while (at + SIZE <= to && ((int) INT.get(source, at + KIND_AT) & 0xffff_0000) != MAGIC) {
+        // Single bytes, because this loop runs at each start, and the interpreter is slow with a VarHandle.
+        while (at + SIZE <= to
+                && (source[at + KIND_AT] != (byte) (MAGIC >> 24) || source[at + KIND_AT + 1] != (byte) (MAGIC >> 16))) {
             at += ALIGNMENT;
         }
         return at;

@@ -7,6 +7,7 @@ import dev.handover.replication.register.RegisterMessage.Here;
 import dev.handover.replication.register.RegisterMessage.Members;
 import dev.handover.replication.register.VoterList;
 import dev.handover.replication.voters.Contact.Address;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,10 +15,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +73,17 @@ final class ClusterGate {
      */
     record Findings(SortedMap<NodeId, String> objections, List<NodeId> orphans) {
         static final Findings NONE = new Findings(new TreeMap<>(), List.of());
+
+        // Written out, because generating the implicit methods would slow the start.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Findings that && objections.equals(that.objections) && orphans.equals(that.orphans);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * objections.hashCode() + orphans.hashCode();
+        }
     }
 
     /** What the node has when it starts. */
@@ -306,10 +318,13 @@ final class ClusterGate {
 
     /** V15: returns the store that this node may take; null if there is none. */
     private @Nullable UUID adoptable() {
-        List<Contact> located = voters.stream()
-                .map(this::lastKnown)
-                .filter(contact -> contact != null && contact.address == Address.RIGHT && contact.store != null)
-                .toList();
+        List<Contact> located = new ArrayList<>();
+        for (NodeId voter : voters) {
+            Contact contact = lastKnown(voter);
+            if (contact != null && contact.address == Address.RIGHT && contact.store != null) {
+                located.add(contact);
+            }
+        }
         for (Contact one : located) {
             if (located.stream()
                             .filter(other -> Objects.equals(one.store, other.store))
@@ -355,7 +370,10 @@ final class ClusterGate {
     }
 
     private Introduction introduction() {
-        long kin = voters.stream().map(contacts::get).filter(this::hasOwnStore).count();
+        int kin = 0;
+        for (NodeId voter : voters) {
+            kin += hasOwnStore(contacts.get(voter)) ? 1 : 0;
+        }
         boolean hasHistory = !self.isTool() && (own.store != null || start == Start.WITH_DATA);
         return new Introduction(own.store, hasHistory && kin <= voters.size() / 2);
     }
@@ -465,13 +483,14 @@ final class ClusterGate {
 
     /** Returns the lists that voters of this store have reported. */
     private List<VoterList> lists() {
-        return contacts.values().stream()
-                .filter(this::hasOwnStore)
-                .map(Contact::here)
-                .filter(Objects::nonNull)
-                .map(Here::list)
-                .filter(Objects::nonNull)
-                .toList();
+        List<VoterList> lists = new ArrayList<>();
+        for (Contact contact : contacts.values()) {
+            Here here = contact.here();
+            if (hasOwnStore(contact) && here != null && here.list() != null) {
+                lists.add(here.list());
+            }
+        }
+        return lists;
     }
 
     private boolean isNoRival(NodeId voter) {
@@ -484,33 +503,35 @@ final class ClusterGate {
         if (own.store != null) {
             return List.of();
         }
-        Stream<NodeId> connected = contacts.entrySet().stream()
-                .filter(one -> one.getValue().orphan)
-                .filter(one -> one.getValue().store != null || start != Start.NEW_STORE)
-                .map(Map.Entry::getKey)
-                .filter(peer -> !voters.contains(peer)); // a voter reports its own data (V9)
-        return Stream.concat(connected, departedOrphans.stream())
-                .distinct()
-                .sorted()
-                .toList();
+        Set<NodeId> orphans = new TreeSet<>(departedOrphans);
+        for (Map.Entry<NodeId, Contact> one : contacts.entrySet()) {
+            Contact contact = one.getValue();
+            if (contact.orphan
+                    && (contact.store != null || start != Start.NEW_STORE)
+                    && !voters.contains(one.getKey())) { // a voter reports its own data (V9)
+                orphans.add(one.getKey());
+            }
+        }
+        return List.copyOf(orphans);
     }
 
     private SortedMap<NodeId, String> objections() {
         SortedMap<NodeId, String> all = new TreeMap<>();
         List<VoterList> lists = usable ? List.of() : lists();
-        long stores = voters.stream()
-                .map(contacts::get)
-                .filter(contact -> contact != null && contact.store != null)
-                .map(contact -> contact.store)
-                .distinct()
-                .count();
+        Set<UUID> stores = new HashSet<>();
+        for (NodeId voter : voters) {
+            Contact contact = contacts.get(voter);
+            if (contact != null && contact.store != null) {
+                stores.add(contact.store);
+            }
+        }
         for (NodeId voter : voters) {
             Contact contact = contacts.get(voter);
             boolean waits =
                     own.store == null && contact != null && contact.address == Address.RIGHT && contact.store != null;
             if (impostors.contains(voter)) {
                 all.put(voter, VoterReasons.impostor(setting.addressOf(voter)));
-            } else if (foreign.contains(voter) || waits && stores > 1) {
+            } else if (foreign.contains(voter) || waits && stores.size() > 1) {
                 all.put(voter, VoterReasons.OTHER_CLUSTER);
             } else if (waits) {
                 all.put(voter, "");
