@@ -110,7 +110,7 @@ final class SharedMachine implements StateMachine, HostedStateMachine {
         Content before = content;
         if (next != before) {
             content = next;
-            listeners.forEach(Runnable::run);
+            runListeners();
             mapListeners.changed(before.maps(), next.maps());
         }
     }
@@ -364,7 +364,13 @@ final class SharedMachine implements StateMachine, HostedStateMachine {
     @Override
     public void onLeader(long epoch) {
         clock.lead(environment.nanoTime());
-        listeners.forEach(Runnable::run); // the leader has more to do
+        runListeners(); // the leader has more to do
+    }
+
+    private void runListeners() {
+        for (Runnable listener : listeners) {
+            listener.run();
+        }
     }
 
     @Override

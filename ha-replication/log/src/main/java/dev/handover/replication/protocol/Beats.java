@@ -229,12 +229,13 @@ public final class Beats {
     public List<Send> due(long now) {
         List<Send> sends = new ArrayList<>();
         peers.values().removeIf(peer -> peer.isEmpty() && now - peer.emptySinceNanos > 2 * failureTimeoutNanos);
-        peers.forEach((node, peer) -> {
+        for (Map.Entry<NodeId, Peer> one : peers.entrySet()) {
+            Peer peer = one.getValue();
             if (now - peer.sentNanos >= heartbeatNanos) {
                 peer.sentNanos = now;
-                sends.add(new Send(node, peer.anyGroup(), next(peer)));
+                sends.add(new Send(one.getKey(), peer.anyGroup(), next(peer)));
             }
-        });
+        }
         return sends;
     }
 
@@ -263,19 +264,26 @@ public final class Beats {
     /** Returns the groups for which another node no longer vouches. */
     public List<Wake> wakes(long now) {
         List<Wake> wakes = new ArrayList<>();
-        peers.forEach((node, peer) -> {
-            if (now - peer.heardNanos > failureTimeoutNanos) {
-                peer.led.values().forEach(group -> wakes.add(new Wake(group, node, peer.heardNanos)));
-                peer.followed.values().forEach(group -> wakes.add(new Wake(group, node, peer.heardNanos)));
+        for (Map.Entry<NodeId, Peer> one : peers.entrySet()) {
+            NodeId node = one.getKey();
+            Peer peer = one.getValue();
+            if (now - peer.heardNanos > failureTimeoutNanos) { // no lambdas, because a failover follows
+                for (GroupId group : peer.led.values()) {
+                    wakes.add(new Wake(group, node, peer.heardNanos));
+                }
+                for (GroupId group : peer.followed.values()) {
+                    wakes.add(new Wake(group, node, peer.heardNanos));
+                }
             } else {
-                peer.doubtfulSince.forEach((term, since) -> {
+                for (Map.Entry<Long, Long> doubt : peer.doubtfulSince.entrySet()) {
+                    Long term = doubt.getKey();
                     GroupId group = peer.led.containsKey(term) ? peer.led.get(term) : peer.followed.get(term);
-                    if (group != null && now - since > PATIENCE_BEATS * heartbeatNanos) {
+                    if (group != null && now - doubt.getValue() > PATIENCE_BEATS * heartbeatNanos) {
                         wakes.add(new Wake(group, node, now));
                     }
-                });
+                }
             }
-        });
+        }
         return wakes;
     }
 

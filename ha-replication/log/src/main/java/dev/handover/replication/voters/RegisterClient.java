@@ -14,6 +14,7 @@ import dev.handover.replication.register.RegisterChange;
 import dev.handover.replication.register.RegisterMessage;
 import dev.handover.replication.register.RegisterMessage.Changed;
 import dev.handover.replication.register.VoterList;
+import dev.handover.replication.register.VotingNode;
 import dev.handover.replication.register.internal.InDoubtException;
 import dev.handover.replication.register.internal.Registers;
 import dev.handover.replication.register.internal.TurnThread;
@@ -75,16 +76,19 @@ final class RegisterClient extends TurnThread implements Registers {
         turned = listener;
     }
 
-    void connected(NodeId peer) {
+    /** Notes a new or a lost connection. Both share a lambda, so that a failover does not have to link one. */
+    void connectionChanged(NodeId peer, boolean isConnected) {
         run(() -> {
-            proposer.connected(peer);
-            long now = environment.nanoTime(); // changes may have been missed
-            watches.keySet().forEach(name -> news.putIfAbsent(name, now + NEWS_NANOS));
+            long now = environment.nanoTime();
+            if (isConnected) {
+                proposer.connected(peer);
+                for (String name : watches.keySet()) { // changes may have been missed
+                    news.putIfAbsent(name, now + NEWS_NANOS);
+                }
+            } else {
+                proposer.disconnected(peer, now);
+            }
         });
-    }
-
-    void disconnected(NodeId peer) {
-        run(() -> proposer.disconnected(peer, environment.nanoTime()));
     }
 
     void received(NodeId from, RegisterMessage message) {
@@ -179,7 +183,9 @@ final class RegisterClient extends TurnThread implements Registers {
         readNews(now);
         proposer.tick(now);
         Proposer.Turn turn = proposer.turn();
-        turn.sends().forEach(one -> send.accept(one.to(), one.message()));
+        for (VotingNode.Send one : turn.sends()) {
+            send.accept(one.to(), one.message());
+        }
         turned.accept(proposer.list(), now);
         for (Ended<?> end : turn.ended()) {
             Consumer<Ended<?>> waiter = waiting.remove(end.number());

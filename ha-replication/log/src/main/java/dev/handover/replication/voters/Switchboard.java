@@ -68,24 +68,28 @@ final class Switchboard implements ClusterGate.Listener {
 
     @Override
     public void admitted(NodeId peer) {
-        Parts to = parts;
-        to.client.connected(peer);
-        to.client.run(() -> to.members.connected(peer));
-        if (to.voter != null) {
-            to.voter.connected(peer);
-        }
+        connectionChanged(peer, true);
     }
 
     @Override
     public void left(NodeId peer) {
+        connectionChanged(peer, false);
+    }
+
+    /** Both changes share a lambda, so that a failover does not have to link one. */
+    private void connectionChanged(NodeId peer, boolean isConnected) {
         Parts to = parts;
-        to.client.disconnected(peer);
+        to.client.connectionChanged(peer, isConnected);
         to.client.run(() -> {
-            to.members.disconnected(peer);
-            to.watch.disconnected(peer);
+            if (isConnected) {
+                to.members.connected(peer);
+            } else {
+                to.members.disconnected(peer);
+                to.watch.disconnected(peer);
+            }
         });
         if (to.voter != null) {
-            to.voter.disconnected(peer);
+            to.voter.connectionChanged(peer, isConnected);
         }
     }
 

@@ -10,6 +10,7 @@ import dev.handover.replication.register.MemberCodec;
 import dev.handover.replication.register.RegisterMessage;
 import dev.handover.replication.register.RegisterMessage.Announced;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -81,7 +82,11 @@ final class VoterMembers implements Membership {
     }
 
     private void tell(Announced announced) {
-        voters.stream().filter(connected::contains).forEach(voter -> send.accept(voter, announced));
+        for (NodeId voter : voters) {
+            if (connected.contains(voter)) {
+                send.accept(voter, announced);
+            }
+        }
     }
 
     /** Has the voters forget this node. Completes when that was sent. */
@@ -117,7 +122,7 @@ final class VoterMembers implements Membership {
 
     void disconnected(NodeId peer) {
         connected.remove(peer);
-        if (connected.stream().anyMatch(said::containsKey)) {
+        if (!Collections.disjoint(connected, said.keySet())) {
             said.remove(peer);
             look();
         }
@@ -126,7 +131,11 @@ final class VoterMembers implements Membership {
     void received(NodeId from, RegisterMessage.Members message) {
         said.keySet().retainAll(connected); // the last list was kept while no voter was connected
         said.put(from, message.members());
-        message.members().stream().filter(one -> one.node().equals(self)).forEach(this::overtake);
+        for (Announced one : message.members()) {
+            if (one.node().equals(self)) {
+                overtake(one);
+            }
+        }
         look();
     }
 

@@ -93,20 +93,19 @@ final class VoterThread extends TurnThread {
         });
     }
 
-    void connected(NodeId peer) {
+    /** Notes a new or a lost connection. Both share a lambda, so that a failover does not have to link one. */
+    void connectionChanged(NodeId peer, boolean isConnected) {
         run(() -> {
-            connected.add(peer);
-            voter.connected(peer);
-            board.connected(peer);
-            send.accept(peer, board.members());
-        });
-    }
-
-    void disconnected(NodeId peer) {
-        run(() -> {
-            connected.remove(peer);
-            voter.disconnected(peer);
-            board.disconnected(peer, environment.nanoTime());
+            if (isConnected) {
+                connected.add(peer);
+                voter.connected(peer);
+                board.connected(peer);
+                send.accept(peer, board.members());
+            } else {
+                connected.remove(peer);
+                voter.disconnected(peer);
+                board.disconnected(peer, environment.nanoTime());
+            }
         });
     }
 
@@ -128,8 +127,13 @@ final class VoterThread extends TurnThread {
     }
 
     private void tellMembers() {
-        RegisterMessage members = board.members();
-        connected.forEach(peer -> send.accept(peer, members));
+        sendToAll(board.members());
+    }
+
+    private void sendToAll(RegisterMessage message) {
+        for (NodeId peer : connected) {
+            send.accept(peer, message);
+        }
     }
 
     @Override
@@ -164,7 +168,9 @@ final class VoterThread extends TurnThread {
                 return;
             }
         }
-        turn.sends().forEach(one -> send.accept(one.to(), one.message()));
+        for (VotingNode.Send one : turn.sends()) {
+            send.accept(one.to(), one.message());
+        }
         tellChanges(changed);
         turn.behind().forEach(confirm);
         if (turn.proposal() != null) {
@@ -174,8 +180,7 @@ final class VoterThread extends TurnThread {
 
     private void tellChanges(List<String> names) {
         if (!names.isEmpty()) {
-            Changed changed = new Changed(names);
-            connected.forEach(peer -> send.accept(peer, changed));
+            sendToAll(new Changed(names));
         }
     }
 
@@ -195,8 +200,7 @@ final class VoterThread extends TurnThread {
                 "[{}] the voter of this node is silent: {}. Groups continue while most voters answer. Mend the disk, and start the node again",
                 self,
                 reason);
-        RegisterMessage last = voter.silence();
-        connected.forEach(peer -> send.accept(peer, last));
+        sendToAll(voter.silence());
     }
 
     @Override

@@ -23,11 +23,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The part of a {@link ConfigurationStore} that keeps groups, each in a register of its own. Any thread. */
 public final class RegisterGroups {
     /** A request that has waited for so long is not repeated, because it has a time limit. */
     private static final long REPEATED_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A constant, because a node's first compare-and-set may be that of a failover, which must not link a lambda. */
+    private static final Function<Throwable, CasOutcome> IN_DOUBT = RegisterGroups::inDoubt;
 
     private final Registers registers;
     private final UUID process;
@@ -69,7 +73,7 @@ public final class RegisterGroups {
         }
         return registers
                 .change(GroupRecord.name(group), GroupRecord.compareAndSet(expectedVersion, next))
-                .exceptionally(RegisterGroups::inDoubt);
+                .exceptionally(IN_DOUBT);
     }
 
     /** A refusal stays a failure, so that the node reports it as one. */
