@@ -173,6 +173,15 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         budgets.clock(millis);
     }
 
+    /**
+     * Postpones the profile, the comparison of the clocks and the reports of incidents until the future is complete, so
+     * that they do not delay the node's start. Call it before {@link #start}.
+     */
+    public void notBefore(CompletableFuture<?> future) {
+        incidents.notBefore(future);
+        clocks.notBefore(future);
+    }
+
     /** Starts to record. Has no effect if the store keeps no records. */
     public void start(Supplier<RecordStore> store) {
         try {

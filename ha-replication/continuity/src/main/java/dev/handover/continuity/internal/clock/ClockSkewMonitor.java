@@ -67,6 +67,11 @@ public final class ClockSkewMonitor implements AutoCloseable {
         wall = millis;
     }
 
+    /** Postpones the first comparison until the future is complete. */
+    public void notBefore(CompletableFuture<?> future) {
+        look.notBefore(future);
+    }
+
     public void start(RecordStore store) {
         synchronized (this) {
             records = store;

@@ -22,6 +22,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,11 @@ public final class IncidentReporter implements AutoCloseable {
         clues = new ClueCollector(self);
         incidentLog =
                 new SharedRecord<>(environment, self, IncidentLog.RECORD, IncidentLog.STORED, () -> look.schedule(0));
+    }
+
+    /** Postpones the first report until the future is complete. Events are kept meanwhile. */
+    public void notBefore(CompletableFuture<?> future) {
+        look.notBefore(future);
     }
 
     /** Starts to report. */

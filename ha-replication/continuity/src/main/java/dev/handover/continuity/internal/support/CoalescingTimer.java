@@ -2,6 +2,7 @@ package dev.handover.continuity.internal.support;
 
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,6 +18,7 @@ public final class CoalescingTimer implements AutoCloseable {
 
     private final Environment environment;
     private final Runnable task;
+    private volatile @Nullable CompletableFuture<?> earliest;
     // Guarded by this:
     private @Nullable Run planned;
     private boolean closed;
@@ -24,6 +26,11 @@ public final class CoalescingTimer implements AutoCloseable {
     public CoalescingTimer(Environment environment, Runnable task) {
         this.environment = environment;
         this.task = task;
+    }
+
+    /** Postpones all runs until the future is complete. If it fails, the run that waits is dropped. */
+    public void notBefore(CompletableFuture<?> future) {
+        earliest = future;
     }
 
     /** Plans a run, unless an earlier one is already planned. {@link #NEVER} plans none. */
@@ -62,6 +69,11 @@ public final class CoalescingTimer implements AutoCloseable {
 
         @Override
         public void run() {
+            CompletableFuture<?> awaited = earliest;
+            if (awaited != null && !awaited.isDone()) {
+                awaited.thenRunAsync(this, environment.timers());
+                return;
+            }
             try {
                 if (begin(this)) {
                     task.run();

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class CoalescingTimerTest {
@@ -20,7 +21,8 @@ class CoalescingTimerTest {
     private long nowNanos;
 
     private final Scheduler scheduler = proxy(Scheduler.class, (self, after, arguments) -> {
-        timers.add(new Timer(nowNanos + (long) arguments[0], (Runnable) arguments[2]));
+        long delay = arguments.length == 1 ? 0 : (long) arguments[0];
+        timers.add(new Timer(nowNanos + delay, (Runnable) arguments[arguments.length - 1]));
         return null;
     });
     private final Environment environment = proxy(
@@ -54,6 +56,22 @@ class CoalescingTimerTest {
 
         assertThat(runs).containsExactly(3L, 13L, 23L, 33L);
         assertThat(timers).hasSize(1);
+    }
+
+    @Test
+    void shouldRunOnceWhenTheAwaitedFutureIsComplete() {
+        CompletableFuture<String> awaited = new CompletableFuture<>();
+        periodic.notBefore(awaited);
+        periodic.schedule(3);
+        runUntil(3);
+        periodic.schedule(1);
+        runUntil(20);
+        assertThat(runs).isEmpty();
+
+        awaited.complete("over");
+        runUntil(20);
+
+        assertThat(runs).containsExactly(3L, 13L);
     }
 
     @Test

@@ -30,6 +30,7 @@ public final class ContinuityExtension implements NodeExtension {
     private final Path directory;
     private final FailoverRecorder recorder;
     private final RecordSweeper sweeper;
+    private volatile @Nullable String settingsDigest;
 
     /**
      * Creates the extension.
@@ -43,15 +44,21 @@ public final class ContinuityExtension implements NodeExtension {
         NodeOptions options = node.options();
         recorder = new FailoverRecorder(node.self(), options.continuityTargets(), directory);
         recorder.describe(new EvidenceScope(
-                options.cluster(),
-                EvidenceScope.digest(options.toString()),
-                this::releaseOf,
-                key,
-                options.continuityTargets()));
+                options.cluster(), this::settingsDigest, this::releaseOf, key, options.continuityTargets()));
         if (options.isDisposable()) {
             recorder.disposable();
         }
         sweeper = new RecordSweeper(node);
+    }
+
+    /** Computes the digest for the first record, because the JVM takes long to generate the code of the text. */
+    private String settingsDigest() {
+        String digest = settingsDigest;
+        if (digest == null) {
+            digest = EvidenceScope.digest(node.options().toString());
+            settingsDigest = digest;
+        }
+        return digest;
     }
 
     /** Returns the release of the group's state machine; empty if it has none, or if the group is not joined. */
@@ -68,6 +75,7 @@ public final class ContinuityExtension implements NodeExtension {
     public void start() {
         if (node.options().recordsFailovers()) {
             node.events().subscribe(recorder);
+            recorder.notBefore(node.started());
             recorder.clock(node::wallClockMillis);
             recorder.start(node.configurationStore()::records);
         } else {

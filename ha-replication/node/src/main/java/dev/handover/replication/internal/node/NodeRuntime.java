@@ -37,6 +37,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +66,7 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
     private final NodeIdCheck idCheck = new NodeIdCheck(this);
     private final NodeDrain drains = new NodeDrain(this);
     private final NodeShutdown shutdown;
+    private final StartPhase startPhase;
     private final StoreMonitor storeWatch;
     private final PauseDetector pauses;
     private final SlownessMonitor slowness;
@@ -99,6 +101,7 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
         failure = new NodeFailure(self, replicas, threads);
         membership = new NodeMembership(this, replicas, directory, logStores);
         shutdown = new NodeShutdown(this);
+        startPhase = new StartPhase(environment);
         storeWatch = new StoreMonitor(this);
         pauses = new PauseDetector(environment.nanoTime(), environment.currentTimeMillis());
         slowness = new SlownessMonitor(this);
@@ -133,6 +136,7 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
         events.subscribe(new EventLog());
         events.subscribe(drains::happened);
         events.subscribe(slowness::happened);
+        events.subscribe(startPhase);
         threads.start();
         transport.start(self, peers);
         peers.start();
@@ -140,11 +144,13 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
         storeWatch.start();
         commitAnswers.start(configurationStore);
         extensions.start();
-        threads.rehearse();
+        startPhase.over().thenRun(threads::rehearse);
+        startPhase.begin();
     }
 
     /** Stops watching for other nodes and answering tools. */
     void unwatch() {
+        startPhase.cancel();
         commitAnswers.close();
         secret.close();
         if (sitePeers != null) {
@@ -177,6 +183,11 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
 
     public NodeDrain drains() {
         return drains;
+    }
+
+    /** Returns a future that completes when work that no caller waits for may begin; see {@link StartPhase}. */
+    public CompletableFuture<?> started() {
+        return startPhase.over();
     }
 
     public NodeShutdown shutdown() {

@@ -1,43 +1,68 @@
 package dev.handover.replication.internal.replica;
 
+import dev.handover.Configuration;
+import dev.handover.NodeId;
+import dev.handover.ReplicaId;
+import dev.handover.coordination.CasOutcome;
+import dev.handover.coordination.ConfigurationStore;
 import dev.handover.event.HaEvent;
 import dev.handover.internal.Environment;
 import dev.handover.internal.ManagedThread;
+import dev.handover.internal.RefusedEpoch;
+import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.calls.Origin;
 import dev.handover.replication.internal.calls.PayloadHolds;
 import dev.handover.replication.internal.requests.PendingAnswers;
+import dev.handover.replication.internal.state.NoStateMachine;
 import dev.handover.replication.internal.transfer.SnapshotExchange;
+import dev.handover.replication.protocol.Beats;
+import dev.handover.replication.protocol.FollowerStatus;
 import dev.handover.replication.protocol.ProtocolOptions;
 import dev.handover.replication.protocol.Rehearsal;
+import dev.handover.replication.register.GroupRecord;
+import dev.handover.replication.register.Register;
+import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 
 /**
- * The thread that rehearses failovers after the first node of a process has started. It repeats them until the JVM has
- * compiled the code that they use, with pauses, because nothing waits for it. Later nodes of the process find the code
- * compiled.
+ * The thread that rehearses failovers after the first node of a process has started. It repeats them with pauses,
+ * because nothing waits for it. Later nodes of the process find the code compiled.
  */
 public final class FailoverWarmUp {
     private static final Logger LOG = Loggers.of(FailoverWarmUp.class);
-    /** HotSpot's fast compiler (C1) compiles methods after 200 calls. */
-    private static final int ROUNDS = 250;
+    /**
+     * After these rounds, all classes are linked and the methods that each step calls are compiled. More rounds would
+     * compile the methods that a failover calls once, which saves it a tenth of a millisecond and costs a second.
+     */
+    private static final int ROUNDS = 30;
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /**
-     * Classes outside the protocol core that are first used in a failover. Lambdas have no names by which they could be
-     * loaded, so the code of a failover contains none.
+     * Returns the classes outside the protocol core that are first used in a failover. Lambdas have no names by which
+     * they could be loaded, so the code of a failover contains none.
      */
-    private static final List<Class<?>> OF_THE_SHELL = List.of(
-            SnapshotExchange.Disconnected.class,
-            PendingAnswers.Run.class,
-            PayloadHolds.Run.class,
-            PayloadHolds.Copied.class,
-            Origin.Forwarded.class);
+    private static List<Class<?>> classesOfTheShell() {
+        return List.of(
+                SnapshotExchange.Disconnected.class,
+                PendingAnswers.Run.class,
+                PayloadHolds.Run.class,
+                PayloadHolds.Copied.class,
+                Origin.Forwarded.class,
+                NoStateMachine.class,
+                RefusedEpoch.class,
+                FollowerStatus.class,
+                CasOutcome.Conflict.class,
+                Beats.Wake.class,
+                SSLException.class);
+    }
 
     /** Whether a node of the process has started the thread. */
     private static final class Started {
@@ -57,6 +82,7 @@ public final class FailoverWarmUp {
     /** Starts the thread, if this is the first call in this process. A simulation has nothing to gain from it. */
     public void startOnce() {
         if (environment == Environment.SYSTEM
+                && !ended.get()
                 && !environment
                         .shared(Started.class, any -> new Started())
                         .value
@@ -77,6 +103,8 @@ public final class FailoverWarmUp {
     private void play(ProtocolOptions options) {
         try {
             load();
+            IoErrors.reason(new IOException("rehearsal")); // as for a connection that was reset
+            changeRegister();
             for (int round = 1; round <= ROUNDS && !ended.get(); round++) {
                 Rehearsal.takeOver(options, round % 2); // without and with a spare replica
                 rounds = round;
@@ -87,10 +115,18 @@ public final class FailoverWarmUp {
         }
     }
 
+    /** Computes what a candidate stores in the voters or the database. A follower may never have done so. */
+    private static void changeRegister() {
+        UUID any = new UUID(1, 1);
+        ReplicaId only = new ReplicaId(NodeId.of("rehearsal"), any);
+        Configuration first = new Configuration(any, 1, only, List.of(only), 1, 1, any, "rehearsal");
+        GroupRecord.compareAndSet(ConfigurationStore.NOT_EXISTING, first).apply(Register.NONE);
+    }
+
     private static void load() {
         try {
             MethodHandles.Lookup lookup = MethodHandles.lookup();
-            for (Class<?> type : OF_THE_SHELL) {
+            for (Class<?> type : classesOfTheShell()) {
                 lookup.ensureInitialized(type);
             }
             for (Class<?> event : HaEvent.class.getPermittedSubclasses()) {

@@ -24,7 +24,7 @@ class FailoverWarmUpTest {
                 new FailoverWarmUp(Environment.SYSTEM, "rehearsal-to-the-end", ProtocolOptions.defaults());
         rehearsing.start();
         Await.until("the thread ends by itself", () -> !isThere("rehearsal-to-the-end"));
-        assertThat(rehearsing.rounds()).isEqualTo(250);
+        assertThat(rehearsing.rounds()).isEqualTo(30);
         rehearsing.end(1000);
     }
 
@@ -39,6 +39,6 @@ class FailoverWarmUpTest {
         other.end(5000);
         other.end(5000);
         assertThat(isThere("rehearsal-cut-short")).isFalse();
-        assertThat(other.rounds()).isLessThan(250);
+        assertThat(other.rounds()).isLessThan(30);
     }
 }
