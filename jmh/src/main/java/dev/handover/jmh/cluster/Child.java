@@ -1,6 +1,7 @@
 package dev.handover.jmh.cluster;
 
 import com.sun.management.ThreadMXBean;
+import dev.handover.jmh.process.Spawned;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -16,11 +17,9 @@ import org.HdrHistogram.Histogram;
 
 /**
  * A replica or a client in its own process. It reads commands as lines from its standard input, and answers with lines
- * that begin with {@link #MARK}. It ends with its parent.
+ * that begin with {@link Spawned#MARK}. It ends with its parent.
  */
 final class Child {
-    static final String MARK = "@ ";
-
     private Child() {}
 
     static void replica(Contender contender, int self, Path layoutFile) throws Exception {
@@ -186,7 +185,7 @@ final class Child {
     }
 
     private static void say(String line) {
-        System.out.println(MARK + line);
+        System.out.println(Spawned.MARK + line);
         System.out.flush();
     }
 }

@@ -1,6 +1,7 @@
 package dev.handover.jmh.cluster;
 
 import dev.handover.jmh.copies.Copies;
+import dev.handover.jmh.process.Spawned;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -1,6 +1,7 @@
 package dev.handover.jmh.cluster;
 
 import dev.handover.NodeId;
+import dev.handover.jmh.process.BuilderSettings;
 import dev.handover.replication.HaNode;
 import java.nio.file.Path;
 import java.util.ArrayList;

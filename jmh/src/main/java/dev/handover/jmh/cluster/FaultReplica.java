@@ -4,6 +4,8 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.coordination.VoterStatus;
 import dev.handover.jmh.copies.Copies;
+import dev.handover.jmh.process.BuilderSettings;
+import dev.handover.jmh.process.Spawned;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.EventLoopLog;
 import dev.handover.replication.GroupStatus;
@@ -105,7 +107,7 @@ final class FaultReplica {
     }
 
     private static void say(Object line) {
-        System.out.println(Child.MARK + line);
+        System.out.println(Spawned.MARK + line);
         System.out.flush();
     }
 

@@ -3,6 +3,7 @@ package dev.handover.jmh.sites;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Role;
+import dev.handover.jmh.process.Directories;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.HaNode;

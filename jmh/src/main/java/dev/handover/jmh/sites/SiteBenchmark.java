@@ -1,5 +1,6 @@
 package dev.handover.jmh.sites;
 
+import dev.handover.jmh.process.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

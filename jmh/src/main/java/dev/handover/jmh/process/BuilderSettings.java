@@ -1,4 +1,4 @@
-package dev.handover.jmh.cluster;
+package dev.handover.jmh.process;
 
 import dev.handover.replication.HaNode;
 import java.lang.reflect.InvocationTargetException;
@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 /** Applies settings from the command line to a node, so that they can be compared without another build. */
-final class BuilderSettings {
+public final class BuilderSettings {
     private static final Map<Class<?>, Function<String, Object>> PARSERS = Map.of(
             int.class, Integer::valueOf,
             long.class, Long::valueOf,
@@ -22,7 +22,7 @@ final class BuilderSettings {
     private BuilderSettings() {}
 
     /** Calls the builder's method {@code name} for each {@code name=value}. */
-    static void apply(List<String> settings, HaNode.Builder builder) {
+    public static void apply(List<String> settings, HaNode.Builder builder) {
         for (String setting : settings) {
             int equals = setting.indexOf('=');
             apply(setting.substring(0, equals), setting.substring(equals + 1), builder);

@@ -1,4 +1,4 @@
-package dev.handover.jmh.cluster;
+package dev.handover.jmh.process;
 
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
@@ -14,7 +14,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** The parent's view of a child process. */
-final class Spawned implements AutoCloseable {
+public final class Spawned implements AutoCloseable {
+    /** Begins each line of a child that is an answer. */
+    public static final String MARK = "@ ";
+
     private static final String GONE = "gone";
     private static final long TICKS_PER_SECOND = 100; // USER_HZ, which is the same on every Linux
 
@@ -23,7 +26,7 @@ final class Spawned implements AutoCloseable {
     private final BufferedWriter commands;
     private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
 
-    Spawned(List<String> jvmOptions, List<String> arguments, Path log) throws IOException {
+    public Spawned(List<String> jvmOptions, List<String> arguments, Path log) throws IOException {
         this.log = log;
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -42,8 +45,8 @@ final class Spawned implements AutoCloseable {
     private void read() {
         try (BufferedReader in = process.inputReader(StandardCharsets.UTF_8)) {
             for (String line = in.readLine(); line != null; line = in.readLine()) {
-                if (line.startsWith(Child.MARK)) {
-                    answers.add(line.substring(Child.MARK.length()));
+                if (line.startsWith(MARK)) {
+                    answers.add(line.substring(MARK.length()));
                 }
             }
         } catch (IOException e) {
@@ -53,13 +56,13 @@ final class Spawned implements AutoCloseable {
         }
     }
 
-    void say(String line) throws IOException {
+    public void say(String line) throws IOException {
         commands.write(line);
         commands.newLine();
         commands.flush();
     }
 
-    String answer(long seconds) throws IOException, InterruptedException {
+    public String answer(long seconds) throws IOException, InterruptedException {
         String answer = answers.poll(seconds, TimeUnit.SECONDS);
         if (answer == null || answer.equals(GONE)) {
             throw new IOException(
@@ -68,25 +71,25 @@ final class Spawned implements AutoCloseable {
         return answer;
     }
 
-    String ask(String line) throws IOException, InterruptedException {
+    public String ask(String line) throws IOException, InterruptedException {
         say(line);
         return answer(60);
     }
 
     /** Returns the processor time used so far, user and system, in seconds. */
-    double cpuSeconds() throws IOException {
+    public double cpuSeconds() throws IOException {
         String stat = Files.readString(Path.of("/proc", String.valueOf(process.pid()), "stat"));
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
         return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / (double) TICKS_PER_SECOND;
     }
 
     /** Sends SIGKILL and waits until the process has ended. */
-    void kill() throws InterruptedException {
+    public void kill() throws InterruptedException {
         process.destroyForcibly();
         process.waitFor();
     }
 
-    boolean isAlive() {
+    public boolean isAlive() {
         return process.isAlive();
     }
 

@@ -1,4 +1,4 @@
-package dev.handover.jmh.sites;
+package dev.handover.jmh.process;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -8,11 +8,11 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /** Removes what a run has written. */
-final class Directories {
+public final class Directories {
     private Directories() {}
 
     /** Deletes a directory with its content, if it exists. */
-    static void delete(Path directory) {
+    public static void delete(Path directory) {
         if (!Files.exists(directory)) {
             return;
         }
