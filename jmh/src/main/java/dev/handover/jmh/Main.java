@@ -7,13 +7,14 @@ import dev.handover.jmh.groups.ReadKinds;
 import dev.handover.jmh.shared.LargeMap;
 import dev.handover.jmh.sites.SiteBenchmark;
 import dev.handover.jmh.snapshots.SnapshotBenchmark;
+import dev.handover.jmh.state.StateBenchmark;
 import java.util.Arrays;
 
 /**
- * Entry point of the jar. {@code cluster} compares whole clusters, {@code groups} measures many groups on three nodes,
- * {@code reads} measures every kind of read, {@code snapshots} measures the cost of snapshots, {@code sites}
- * measures two sites, and {@code shared} measures a large shared map.
- * All other arguments are passed to JMH.
+ * Entry point of the jar. {@code state} compares shared state with other systems, {@code cluster} compares replicated
+ * logs, {@code groups} measures many groups on three nodes, {@code reads} measures every kind of read, {@code
+ * snapshots} measures the cost of snapshots, {@code sites} measures two sites, and {@code shared} measures a large
+ * shared map. All other arguments are passed to JMH.
  */
 public final class Main {
     private Main() {}
@@ -22,6 +23,8 @@ public final class Main {
     public static void main(String[] arguments) throws Exception {
         if (arguments.length > 0 && ClusterBenchmark.COMMANDS.contains(arguments[0])) {
             ClusterBenchmark.main(arguments);
+        } else if (arguments.length > 0 && arguments[0].equals(StateBenchmark.COMMAND)) {
+            StateBenchmark.main(Arrays.copyOfRange(arguments, 1, arguments.length));
         } else if (arguments.length > 0 && arguments[0].equals(FaultBenchmark.COMMAND)) {
             FaultBenchmark.main(Arrays.copyOfRange(arguments, 1, arguments.length));
         } else if (arguments.length > 0 && arguments[0].equals(SiteBenchmark.COMMAND)) {

@@ -7,9 +7,14 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Removes what a run has written. */
+/** Creates and removes the directories of a run. */
 public final class Directories {
     private Directories() {}
+
+    /** Creates a new directory for the data and logs of a run. */
+    public static Path createIn(Path parent) throws IOException {
+        return Files.createTempDirectory(Files.createDirectories(parent.toAbsolutePath()), "run");
+    }
 
     /** Deletes a directory with its content, if it exists. */
     public static void delete(Path directory) {

@@ -2,6 +2,7 @@ package dev.handover.jmh.process;
 
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -26,12 +28,22 @@ public final class Spawned implements AutoCloseable {
     private final BufferedWriter commands;
     private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
 
+    /** Starts a command of the benchmarks' jar. Its standard error is appended to the log. */
     public Spawned(List<String> jvmOptions, List<String> arguments, Path log) throws IOException {
+        this(jvmOptions, List.of(), "dev.handover.jmh.Main", arguments, log);
+    }
+
+    /** Starts a class. The jars come before the class path of this process. */
+    public Spawned(List<String> jvmOptions, List<Path> jars, String mainClass, List<String> arguments, Path log)
+            throws IOException {
         this.log = log;
+        StringJoiner classPath = new StringJoiner(File.pathSeparator);
+        jars.forEach(jar -> classPath.add(jar.toString()));
+        classPath.add(System.getProperty("java.class.path"));
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(jvmOptions);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "dev.handover.jmh.Main"));
+        command.addAll(List.of("-cp", classPath.toString(), mainClass));
         command.addAll(arguments);
         process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
@@ -81,6 +93,10 @@ public final class Spawned implements AutoCloseable {
         String stat = Files.readString(Path.of("/proc", String.valueOf(process.pid()), "stat"));
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
         return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / (double) TICKS_PER_SECOND;
+    }
+
+    public ProcessStats stats() {
+        return new ProcessStats(process.pid());
     }
 
     /** Sends SIGKILL and waits until the process has ended. */

@@ -1,0 +1,257 @@
+package dev.handover.jmh.state;
+
+import dev.handover.jmh.copies.Copies;
+import dev.handover.jmh.process.Ports;
+import dev.handover.jmh.process.ProcessStats;
+import dev.handover.jmh.process.Spawned;
+import dev.handover.jmh.turns.Entrant;
+import dev.handover.jmh.turns.Figure;
+import dev.handover.jmh.turns.Report;
+import dev.handover.jmh.turns.Slice;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The three running instances of one product, and its server if it has one. */
+final class Deployment implements Entrant<Work> {
+    private static final long PATIENCE_SECONDS = 180;
+    private static final long POLL_MILLIS = 50;
+    /** Unmeasured load at the beginning of a slice, in which all threads of all instances begin to call. */
+    private static final long RAMP_MILLIS = 100;
+    /** Load before each kill, because one instance may have just started. */
+    private static final int LOAD_BEFORE_KILL_MILLIS = 2000;
+
+    private static final long WRITES_BEFORE_KILL_MILLIS = 500;
+    private static final long WRITES_AFTER_KILL_MILLIS = 1000;
+
+    private final Product product;
+    private final StateOptions options;
+    private final Report report;
+    private final Path directory;
+    private final List<Integer> ports = Ports.choose(Place.INSTANCES);
+    private final List<Spawned> instances = new CopyOnWriteArrayList<>();
+    private volatile @Nullable RedisServer server;
+    private final String version;
+    private final List<String> start;
+    private long counter;
+    private long hotKey;
+
+    /** Starts the processes, and writes all keys. */
+    Deployment(Product product, StateOptions options, Report report, Path parent)
+            throws IOException, InterruptedException {
+        this.product = product;
+        this.options = options;
+        this.report = report;
+        directory = Files.createDirectory(parent.resolve(product.name().toLowerCase(Locale.ROOT)));
+        try {
+            version = product == Product.REDIS ? startServer() : product.hazelcastVersion();
+            start = startInstances();
+            askAll("fill"); // through each instance, because Hazelcast CP creates a proxy for each key
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private String startServer() throws IOException, InterruptedException {
+        RedisServer started = new RedisServer(ports.get(0), directory);
+        server = started;
+        return started.awaitReady();
+    }
+
+    private List<String> startInstances() throws IOException, InterruptedException {
+        long begin = System.nanoTime();
+        for (int i = 0; i < Place.INSTANCES; i++) {
+            instances.add(spawn(i));
+        }
+        long processorMillis = 0;
+        long residentMiB = 0;
+        for (Spawned instance : instances) {
+            String[] words = instance.answer(PATIENCE_SECONDS).split(" ");
+            processorMillis += Long.parseLong(words[0]);
+            residentMiB += Long.parseLong(words[1]);
+        }
+        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
+        return Stream.of(millis, processorMillis / Place.INSTANCES, residentMiB / Place.INSTANCES)
+                .map(number -> String.format(Locale.ROOT, "%,d", number))
+                .toList();
+    }
+
+    private Spawned spawn(int self) throws IOException {
+        Place place = new Place(self, ports, directory.resolve("instance-" + self));
+        List<String> settings = Stream.concat(product.settings().stream(), options.settings().stream())
+                .toList();
+        return new Spawned(
+                Stream.concat(product.jvmOptions().stream(), options.jvm().stream())
+                        .toList(),
+                product.jars(),
+                Instance.class.getName(),
+                Instance.arguments(product, place, options.threads(), settings),
+                directory.resolve("instance-" + self + ".log"));
+    }
+
+    @Override
+    public String title() {
+        return product.title();
+    }
+
+    String description() {
+        return "**" + (title() + " " + version).strip() + "**: " + product.description() + ".";
+    }
+
+    /**
+     * Returns the milliseconds until all instances had made their first put, and the mean processor time and resident
+     * memory of an instance at that put.
+     */
+    List<String> start() {
+        return start;
+    }
+
+    List<ProcessStats> instances() {
+        return instances.stream().map(Spawned::stats).toList();
+    }
+
+    @Override
+    public List<ProcessStats> processes() {
+        return Stream.concat(instances().stream(), Stream.ofNullable(server).map(RedisServer::stats))
+                .toList();
+    }
+
+    @Override
+    public boolean supports(Work work) {
+        return work.workload() != Workload.GET_LOCAL || product.hasLocalCopy();
+    }
+
+    /** Redis needs less, because only its small client runs in a JVM. */
+    @Override
+    public double warmUpFactor() {
+        return product == Product.REDIS ? 0.25 : 1;
+    }
+
+    @Override
+    public Slice run(Work work, int millis) throws IOException, InterruptedException {
+        if (work.workload() == Workload.GET_LOCAL) {
+            askAll("cache"); // writes the map that has a near cache
+            askAll("cache"); // fills the near cache
+        }
+        if (!product.isHandover()) {
+            return load(work, millis);
+        }
+        awaitRedundancy();
+        Spawned leader = instances.get(leader());
+        Copies before = copies(leader);
+        Slice slice = load(work, millis);
+        before.check(copies(leader), Place.INSTANCES);
+        return slice;
+    }
+
+    private Slice load(Work work, int millis) throws IOException, InterruptedException {
+        long from = System.currentTimeMillis() + RAMP_MILLIS;
+        List<Tally> each = askAll("run " + work.workload() + " " + work.threads() + " " + from + " " + millis).stream()
+                .map(Tally::parse)
+                .toList();
+        Tally sum = Tally.sum(each);
+        counter += work.workload() == Workload.COUNTER ? sum.all() : 0;
+        hotKey += work.workload().incrementsHotKey() ? sum.all() : 0;
+        if (sum.errors() > 0) {
+            report.fail(sum.errors() + " calls of " + title() + " failed in the row '" + work + "'");
+        }
+        return Tally.slice(each, millis);
+    }
+
+    /** Checks that each instance reads exactly the number of successful increments, and returns what was found. */
+    String checkCounts() throws IOException, InterruptedException {
+        List<String> found = askAll("counts");
+        String expected = counter + " " + hotKey;
+        if (!found.stream().allMatch(expected::equals)) {
+            report.fail(title() + " is not exact: the counter and the hot key should be " + expected
+                    + ", but the instances read " + found);
+            return "NOT EXACT";
+        }
+        return String.format(Locale.ROOT, "exact: %,d and %,d", counter, hotKey);
+    }
+
+    /** Kills the leader while each instance writes, and then starts it again. */
+    @Override
+    public Slice failover() throws IOException, InterruptedException {
+        awaitRedundancy();
+        load(new Work(Workload.PUT, 4), LOAD_BEFORE_KILL_MILLIS);
+        awaitRedundancy();
+        int leader = leader();
+        Spawned victim = instances.get(leader);
+        victim.ask("grow " + options.residentMiB()); // the kernel frees the memory before it closes the connections
+        askAll("write");
+        Thread.sleep(WRITES_BEFORE_KILL_MILLIS);
+        if (leader() != leader) {
+            askAll("gap");
+            report.note("A kill of " + title() + " was left out, because its leader changed just before.");
+            return new Slice(0);
+        }
+        long residentMiB = victim.stats().residentMiB();
+        victim.kill();
+        Thread.sleep(WRITES_AFTER_KILL_MILLIS);
+        instances.remove(leader);
+        long gapNanos = askAll("gap").stream().mapToLong(Long::parseLong).max().orElseThrow();
+        instances.add(leader, spawn(leader));
+        instances.get(leader).answer(PATIENCE_SECONDS);
+        instances.get(leader).ask("fill");
+        awaitRedundancy();
+        return new Slice(0).with(Figure.GAP, gapNanos / 1e6).with(Figure.RESIDENT, residentMiB);
+    }
+
+    private static Copies copies(Spawned instance) throws IOException, InterruptedException {
+        return Copies.parse(instance.ask("status").split(" ")[1]);
+    }
+
+    private int leader() throws IOException, InterruptedException {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        while (true) {
+            List<String> states = askAll("status");
+            for (int i = 0; i < states.size(); i++) {
+                if (states.get(i).startsWith("true ")) {
+                    return i;
+                }
+            }
+            pause(end, "no instance leads");
+        }
+    }
+
+    private void awaitRedundancy() throws IOException, InterruptedException {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        while (askAll("redundant").contains("false")) {
+            pause(end, "not all instances hold the data");
+        }
+    }
+
+    private void pause(long endNanos, String problem) throws IOException, InterruptedException {
+        if (System.nanoTime() - endNanos > 0) {
+            throw new IOException(problem + " after " + PATIENCE_SECONDS + " s; see " + directory);
+        }
+        Thread.sleep(POLL_MILLIS);
+    }
+
+    /** Sends a command to all instances, which work on it at the same time, and returns their answers. */
+    private List<String> askAll(String command) throws IOException, InterruptedException {
+        for (Spawned instance : instances) {
+            instance.say(command);
+        }
+        List<String> answers = new ArrayList<>();
+        for (Spawned instance : instances) {
+            answers.add(instance.answer(PATIENCE_SECONDS));
+        }
+        return answers;
+    }
+
+    @Override
+    public void close() {
+        instances.forEach(Spawned::close);
+        Stream.ofNullable(server).forEach(RedisServer::close);
+    }
+}

@@ -1,0 +1,80 @@
+package dev.handover.jmh.state;
+
+import dev.handover.NodeId;
+import dev.handover.jmh.process.BuilderSettings;
+import dev.handover.jmh.process.CommandLine;
+import dev.handover.jmh.process.ProcessStats;
+import dev.handover.jmh.turns.Schedule;
+import dev.handover.replication.HaNode;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The options of the command line. */
+record StateOptions(
+        List<Product> products,
+        List<Work> rows,
+        Schedule schedule,
+        int kills,
+        int residentMiB,
+        int idleSeconds,
+        List<String> jvm,
+        List<String> settings,
+        Path directory) {
+    static final String USAGE =
+            """
+            Usage: java -jar benchmarks.jar state [OPTION...]
+            Compares SharedState with Hazelcast and Redis. Three instances of each system make blocking calls, and the
+            systems take turns. The tables go to standard output, and each slice to standard error.
+
+              --systems a,b    of handover, leases, cp, imap, redis                       (all)
+              --work a,b       of put, counter, get, mixed, compute, lock                 (these)
+                               and get-local, compute-own, lock-own
+              --threads n,m    in each instance                                           (1,16)
+              --warm n         seconds of warm-up for each system, spread over the rows   (26)
+              --rounds n       slices of each system in each row                          (3)
+              --slice n        milliseconds of a slice                                    (1000)
+              --idle n         seconds in which the cost of idle systems is measured      (5)
+              --kills n        times that the leader of each system is killed             (3)
+              --resident n     MiB to which a leader is grown before it is killed         (400)
+              --jvm s          further JVM options of all instances, separated by spaces
+              --setting n=v    calls a method of HaNode.Builder, such as failureTimeout=PT2S; may be repeated
+              --directory d    for data and logs, which are kept if the run fails         (target/state)
+            """;
+
+    /** Without a logging library, because the time of its start belongs to the application. */
+    private static final List<String> JVM = List.of(
+            "-Xmx512m",
+            ProcessStats.KEEP_COMPILER_THREADS,
+            "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider");
+
+    private static final int LEAST_THREADS = 16;
+
+    static StateOptions parse(List<String> arguments) {
+        CommandLine line = new CommandLine(arguments);
+        List<Integer> threads = line.numbers("--threads", "1,16", 1, 1024);
+        StateOptions options = new StateOptions(
+                line.list("--systems", "handover,leases,cp,imap,redis").stream()
+                        .map(Product::named)
+                        .toList(),
+                line.list("--work", "put,counter,get,mixed,compute,lock").stream()
+                        .map(Workload::named)
+                        .flatMap(workload -> threads.stream().map(count -> new Work(workload, count)))
+                        .toList(),
+                Schedule.parse(line, 26, 3),
+                line.number("--kills", 3, 0, 1000),
+                line.number("--resident", 400, 0, 1 << 20),
+                line.number("--idle", 5, 0, 3600),
+                Stream.concat(JVM.stream(), line.words("--jvm", "").stream()).toList(),
+                line.pairs("--setting"),
+                Path.of(line.text("--directory", "target/state")));
+        line.checkAllTaken();
+        BuilderSettings.apply(options.settings, HaNode.builder(NodeId.of("any"))); // only checks them
+        return options;
+    }
+
+    /** Returns the number of request threads of an instance. */
+    int threads() {
+        return rows.stream().mapToInt(Work::threads).reduce(LEAST_THREADS, Math::max);
+    }
+}

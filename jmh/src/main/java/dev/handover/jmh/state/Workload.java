@@ -1,0 +1,92 @@
+package dev.handover.jmh.state;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** What each thread calls again and again. */
+enum Workload {
+    PUT("put", "put"),
+    COUNTER("counter", "counter"),
+    GET("get", "get"),
+    MIXED("mixed", "90 % get, 10 % put"),
+    COMPUTE("compute", "compute on one key"),
+    LOCK("lock", "contended lock"),
+    GET_LOCAL("get-local", "get from the own copy"),
+    COMPUTE_OWN("compute-own", "compute on a key for each thread"),
+    LOCK_OWN("lock-own", "a lock for each thread");
+
+    static final List<String> KEYS =
+            IntStream.range(0, 1000).mapToObj(i -> "key" + i).toList();
+    static final String VALUE = "v".repeat(100);
+    static final String HOT_KEY = "hot";
+
+    /** One call of a thread. */
+    interface Call {
+        void make() throws InterruptedException;
+    }
+
+    private final String option;
+    private final String title;
+
+    Workload(String option, String title) {
+        this.option = option;
+        this.title = title;
+    }
+
+    static Workload named(String name) {
+        return Arrays.stream(values())
+                .filter(workload -> workload.option.equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("work '" + name + "' is unknown; take one of "
+                        + Arrays.stream(values()).map(work -> work.option).toList()));
+    }
+
+    String title() {
+        return title;
+    }
+
+    /** Returns whether each call adds one to the value of {@link #HOT_KEY}. */
+    boolean incrementsHotKey() {
+        return this == COMPUTE;
+    }
+
+    /** Returns the call of a thread, whose name is unique in the deployment. */
+    Call call(Store store, String thread) {
+        String ownKey = "own" + thread;
+        String ownLock = "lock" + thread;
+        return switch (this) {
+            case PUT -> () -> store.put(anyKey(), VALUE);
+            case COUNTER -> () -> store.add(1);
+            case GET -> () -> check(store.get(anyKey()));
+            case MIXED ->
+                () -> {
+                    if (ThreadLocalRandom.current().nextInt(10) == 0) {
+                        store.put(anyKey(), VALUE);
+                    } else {
+                        check(store.get(anyKey()));
+                    }
+                };
+            case COMPUTE -> () -> store.compute(HOT_KEY, Workload::plusOne);
+            case LOCK -> () -> store.lockAndUnlock("lock");
+            case GET_LOCAL -> () -> check(store.getLocal(anyKey()));
+            case COMPUTE_OWN -> () -> store.compute(ownKey, Workload::plusOne);
+            case LOCK_OWN -> () -> store.lockAndUnlock(ownLock);
+        };
+    }
+
+    static String anyKey() {
+        return KEYS.get(ThreadLocalRandom.current().nextInt(KEYS.size()));
+    }
+
+    private static void check(@Nullable String value) {
+        Objects.requireNonNull(value, "a key that was written has no value");
+    }
+
+    private static String plusOne(@Nullable String old) {
+        return Long.toString(old == null ? 1 : Long.parseLong(old) + 1);
+    }
+}

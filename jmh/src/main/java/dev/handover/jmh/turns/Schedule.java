@@ -1,0 +1,24 @@
+package dev.handover.jmh.turns;
+
+import dev.handover.jmh.process.CommandLine;
+
+/**
+ * The durations of a comparison.
+ *
+ * @param warmSeconds unmeasured load of each system, spread over all rows
+ * @param rounds number of measured slices of each system in each row
+ */
+public record Schedule(int warmSeconds, int rounds, int sliceMillis) {
+    /** Takes the options {@code --warm}, {@code --rounds} and {@code --slice}. */
+    public static Schedule parse(CommandLine line, int warmSeconds, int rounds) {
+        return new Schedule(
+                line.number("--warm", warmSeconds, 0, 3600),
+                line.number("--rounds", rounds, 0, 1000),
+                line.number("--slice", 1000, 100, 60_000));
+    }
+
+    String text() {
+        return "Each system has " + warmSeconds + " s of warm-up. Then the systems take turns in slices of "
+                + sliceMillis + " ms, in " + rounds + " rounds.";
+    }
+}

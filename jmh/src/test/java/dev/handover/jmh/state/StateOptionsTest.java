@@ -1,0 +1,37 @@
+package dev.handover.jmh.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class StateOptionsTest {
+    private static StateOptions parse(String line) {
+        return StateOptions.parse(List.of(line.split(" ")));
+    }
+
+    @Test
+    void shouldSelectRowsSystemsAndThreads() {
+        StateOptions options = parse("--systems redis,leases --work lock,put --threads 2,32");
+
+        assertThat(options.products()).containsExactly(Product.REDIS, Product.LEASES);
+        assertThat(options.rows())
+                .hasSize(4)
+                .startsWith(new Work(Workload.LOCK, 2), new Work(Workload.LOCK, 32), new Work(Workload.PUT, 2));
+        assertThat(options.threads()).isEqualTo(32);
+        assertThat(StateOptions.parse(List.of()).products()).containsExactly(Product.values());
+    }
+
+    @Test
+    void shouldNameWhatItDoesNotUnderstand() {
+        assertThatThrownBy(() -> parse("--systems etcd")).hasMessageContainingAll("'etcd'", "handover");
+        assertThatThrownBy(() -> parse("--systems cp,cp")).hasMessageContaining("cp,cp names one twice");
+        assertThatThrownBy(() -> parse("--work scan")).hasMessageContainingAll("'scan'", "lock-own");
+        assertThatThrownBy(() -> parse("--threads 0")).hasMessageContaining("--threads '0' is no number in 1..");
+        assertThatThrownBy(() -> parse("--setting fast")).hasMessageContaining("write name=value");
+        assertThatThrownBy(() -> parse("--setting fast=1")).hasMessageContaining("fast is unknown");
+        assertThatThrownBy(() -> parse("--fast 1")).hasMessageContaining("--fast is unknown");
+        assertThatThrownBy(() -> parse("--kills")).hasMessageContaining("--kills is unknown or has no value");
+    }
+}
