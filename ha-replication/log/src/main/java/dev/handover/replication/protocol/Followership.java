@@ -27,6 +27,9 @@ final class Followership {
     private long round;
     /** Something was received that is not acknowledged yet. */
     private boolean acknowledgementDue;
+    /** A message without entries was not answered. The next acknowledgement answers it, or else the next tick. */
+    private boolean answerOwed;
+
     /** The durable index in the last acknowledgement of the adopted epoch. */
     private long acknowledged;
     /**
@@ -90,6 +93,7 @@ final class Followership {
         round = 0;
         acknowledgementDue = false;
         acknowledged = 0;
+        answerOwed = false;
         missingIndex = 0;
         heardNothingYet();
         failReads();
@@ -132,7 +136,7 @@ final class Followership {
     }
 
     void tick() {
-        if (acknowledged < matched && state.log.durableIndex() >= matched) {
+        if (answerOwed || acknowledged < matched && state.log.durableIndex() >= matched) {
             acknowledge(); // the last of several writes, if no message has arrived after it
         }
         if (suspected && !suspicionDated) {
@@ -198,6 +202,7 @@ final class Followership {
         missingIndex = 0;
         boolean appended = LogMatching.take(state, append.epoch(), append.prevIndex(), append.entries());
         matched = Math.max(matched, append.prevIndex() + append.entries().size());
+        long committedBefore = state.commitIndex;
         state.advanceCommit(Math.min(append.commitIndex(), matched));
         if (matched >= append.commitIndex()) {
             upToDateNanos = state.now;
@@ -208,6 +213,8 @@ final class Followership {
         }
         if (appended && !newRound) {
             acknowledgementDue = true; // sent when the entries are durable; until then there is nothing new to report
+        } else if (append.entries().isEmpty() && !newRound && acknowledged > 0 && state.commitIndex > committedBefore) {
+            answerOwed = true; // the leader reports a commit and waits for nothing
         } else {
             acknowledge();
         }
@@ -320,6 +327,7 @@ final class Followership {
         long durableIndex = Math.min(state.log.durableIndex(), matched); // R4
         acknowledgementDue = durableIndex < matched; // acknowledge again when more is durable
         acknowledged = durableIndex;
+        answerOwed = false;
         state.readiness.tell(leader.node()); // before the acknowledgement that may make it a member
         state.send(leader.node(), new Message.Ack(state.highestEpoch, durableIndex, round));
     }

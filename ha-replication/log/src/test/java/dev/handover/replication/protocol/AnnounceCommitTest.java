@@ -1,5 +1,6 @@
 package dev.handover.replication.protocol;
 
+import static dev.handover.replication.protocol.CoreBench.A;
 import static dev.handover.replication.protocol.CoreBench.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,6 +24,25 @@ class AnnounceCommitTest {
             assertThat(append.commitIndex()).isEqualTo(bench.core.lastIndex());
         });
         assertThat(bench.core.announceCommit()).isEmpty();
+    }
+
+    @Test
+    void shouldAnswerTheReportOfACommitWithTheNextTickAndAHeartbeatAtOnce() {
+        CoreBench bench = CoreBench.member(B, CoreBench.configuration(1, A, A, B), 1);
+        bench.connect(A);
+        bench.receive(A, CoreBench.append(1, 1, 1, 1, CoreBench.entry(2, 1)));
+        bench.persist();
+        bench.forget();
+
+        bench.receive(A, CoreBench.append(1, 2, 1, 2));
+        assertThat(bench.core.commitIndex()).isEqualTo(2);
+        assertThat(bench.sent(Message.Ack.class)).isEmpty();
+        bench.tick(5);
+        bench.tick(5);
+        assertThat(bench.sent(Message.Ack.class)).hasSize(1);
+
+        bench.receive(A, CoreBench.append(1, 2, 1, 2));
+        assertThat(bench.sent(Message.Ack.class)).hasSize(2);
     }
 
     @Test
