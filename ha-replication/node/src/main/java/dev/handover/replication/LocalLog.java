@@ -90,12 +90,18 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
     }
 
     CompletableFuture<byte[]> submit(byte[] command, CallerSession session) {
+        return submit(command, session, false);
+    }
+
+    /** @param blocks whether the calling thread only waits for the future */
+    CompletableFuture<byte[]> submit(byte[] command, CallerSession session, boolean blocks) {
         EventLoopPort port = session.port;
         Submission.Future future = new Submission.Future(port == null ? node.applier() : port);
         HandoverException refusal = enter(command.length);
         if (refusal == null) {
             Submission submission = newSubmission(session, future);
             submission.payload(Copies.of(command));
+            submission.blocks = blocks;
             refusal = post(submission);
         }
         if (refusal != null) {
@@ -120,6 +126,10 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
         if (refusal != null) {
             EventLoopPort.call(callback, null, refusal);
         }
+    }
+
+    void stopWaiting(CallerSession session) {
+        node.loop().run(session::stopWaiting);
     }
 
     /** Admits a command of this length. Returns the reason if it is refused, and null otherwise. */

@@ -1,12 +1,13 @@
 package dev.handover.replication;
 
+import dev.handover.replication.internal.BlockingSession;
 import dev.handover.replication.internal.calls.CallerSession;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** The user's view of a {@link CallerSession}. */
-final class LocalSession implements Session {
+final class LocalSession implements Session, BlockingSession {
     private final LocalLog log;
     private final CallerSession session;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -22,6 +23,19 @@ final class LocalSession implements Session {
             return CompletableFuture.failedFuture(log.sessionClosed());
         }
         return log.submit(command, session);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> submitBlocking(byte[] command) {
+        if (closed.get()) {
+            return CompletableFuture.failedFuture(log.sessionClosed());
+        }
+        return log.submit(command, session, true);
+    }
+
+    @Override
+    public void stopWaiting() {
+        log.stopWaiting(session);
     }
 
     @Override

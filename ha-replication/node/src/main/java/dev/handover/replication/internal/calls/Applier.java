@@ -19,6 +19,7 @@ import org.slf4j.Logger;
 /**
  * The thread on which state machines run and callers' futures complete. While application code blocks it, {@link
  * SpareThreads} complete what does not need a state machine: answers that have arrived from other nodes, and timeouts.
+ * Other threads of the node may run the tasks that are {@linkplain Task#isLight light}.
  */
 public final class Applier extends Worker implements Answer.Source {
     private static final Logger LOG = Loggers.of(Applier.class);
@@ -59,10 +60,17 @@ public final class Applier extends Worker implements Answer.Source {
     /** Answers of the event loop to callers. Each can be given twice; the second time has no effect. */
     private final class Answers extends Task {
         private final List<Runnable> answers;
+        private final boolean light;
         private boolean spared;
 
-        Answers(List<Runnable> answers) {
+        Answers(List<Runnable> answers, boolean light) {
             this.answers = answers;
+            this.light = light;
+        }
+
+        @Override
+        public boolean isLight() {
+            return light;
         }
 
         @Override
@@ -146,7 +154,14 @@ public final class Applier extends Worker implements Answer.Source {
      * Passes answers to callers on this thread, or on another one while this one is blocked. Each may be given twice.
      */
     public void answer(List<Runnable> answers) {
-        if (!post(new Answers(answers))) {
+        if (!post(new Answers(answers, false))) {
+            answers.forEach(spare::run);
+        }
+    }
+
+    /** Does the same as {@link #answer} for answers that only wake threads. On the event loop. */
+    void wakeCallers(List<Runnable> answers) {
+        if (!loop.postLight(this, new Answers(answers, true))) {
             answers.forEach(spare::run);
         }
     }

@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  * command and is sent as one message. The leader appends all of it, or its first part. So whenever a command is in a
  * log, each earlier command of the session was answered or precedes it in that log. A command that was answered cannot
  * be applied later: the commands that follow carry {@code answeredBelow}, which invalidates late copies of it (R17).
+ *
+ * <p>Commands whose callers block were submitted by different threads, and need no order among each other. A batch of
+ * them does not wait for others of their kind, unless a command has failed or must be sent again, or a caller has
+ * stopped waiting.
  */
 public final class CallerSession {
     /** The replica that accepts the commands. */
@@ -64,6 +68,9 @@ public final class CallerSession {
 
     /** Whether this session is in the list of sessions that have something to send. */
     public boolean listed;
+
+    /** Whether the next batch must wait until no command is under way. */
+    public boolean keepsOrder;
 
     private final Consumer<CallerSession> ready;
     /** Index up to which the log has everything that callers of this session have seen. Any thread. */
@@ -133,7 +140,28 @@ public final class CallerSession {
     /** Has all commands examined again, because one that was sent must be sent again. */
     public void lookAgain() {
         firstUnsent = first;
+        keepsOrder = true;
         list();
+    }
+
+    /** Returns whether the unsent commands may be sent now. */
+    public boolean maySend() {
+        if (!ordered || underWay == 0) {
+            keepsOrder = false;
+            return true;
+        }
+        for (Submission s = firstUnsent; s != null && !keepsOrder; s = s.nextInSession) {
+            keepsOrder = !s.blocks;
+        }
+        return !keepsOrder;
+    }
+
+    /** Notes that a caller no longer waits for one of the commands, and may submit another one. */
+    public void stopWaiting() {
+        keepsOrder = true;
+        for (Submission s = first; s != null; s = s.nextInSession) {
+            s.blocks = false;
+        }
     }
 
     /** Returns the sequence number below which every command of this session id was answered. */

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 public final class Completions {
     private List<Runnable> waiting = new ArrayList<>();
 
+    /** Number of the waiting answers that only wake a thread. */
+    private int light;
+
     public <T> void complete(CompletableFuture<T> future, T result) {
         if (!future.isDone()) {
             waiting.add(() -> future.complete(result));
@@ -21,6 +24,7 @@ public final class Completions {
     public void end(Submission submission, byte @Nullable [] result, @Nullable Throwable failure) {
         if (!submission.isEnded()) {
             waiting.add(() -> submission.end(result, failure));
+            light += submission.blocks ? 1 : 0;
         }
     }
 
@@ -36,6 +40,11 @@ public final class Completions {
         }
         List<Runnable> now = waiting;
         waiting = new ArrayList<>();
-        applier.answer(now);
+        if (light == now.size()) {
+            applier.wakeCallers(now);
+        } else {
+            applier.answer(now);
+        }
+        light = 0;
     }
 }

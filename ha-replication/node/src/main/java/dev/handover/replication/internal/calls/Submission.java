@@ -103,6 +103,9 @@ public final class Submission extends Task implements Origin, Proposed {
     /** Whether the command was answered or will never be. It is then in no list. */
     public boolean resolved;
 
+    /** Whether a thread blocks until the answer, see {@code BlockingSession}. Set before the command is posted. */
+    public boolean blocks;
+
     /** Reason of the last refusal. */
     private byte refusal = NONE;
 

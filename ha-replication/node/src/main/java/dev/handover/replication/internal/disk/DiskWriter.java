@@ -278,7 +278,7 @@ public final class DiskWriter extends Worker {
         lookForRoom(now);
         lookForFiles();
         if (hasTasks()) {
-            loop.wakeForTasks();
+            loop.stepSoon();
         } else { // the disk thread is idle
             loop.help();
         }

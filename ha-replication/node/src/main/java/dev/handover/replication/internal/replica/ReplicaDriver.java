@@ -3,6 +3,7 @@ package dev.handover.replication.internal.replica;
 import dev.handover.NodeId;
 import dev.handover.Role;
 import dev.handover.event.HaEvent;
+import dev.handover.replication.internal.requests.Batching;
 import dev.handover.replication.internal.requests.CoreSteps;
 import dev.handover.replication.internal.requests.DiskRoom;
 import dev.handover.replication.internal.requests.ReplySender;
@@ -56,6 +57,9 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
     private final @Nullable List<NodeId> awaiting;
 
     private final boolean hasLeases;
+
+    /** Whether commands wait for a later batch. */
+    private boolean gathers;
 
     private boolean touched;
     private boolean ticked;
@@ -208,7 +212,9 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
         for (int i = 0; i < nodes.size() && !shutdown.ended; i++) {
             effects.execute(core.awaitedOn(nodes.get(i)));
         }
-        nodes.clear();
+        if (!gathers) { // otherwise, their commands are not in the log yet
+            nodes.clear();
+        }
     }
 
     /** Notes that a node, which may be this one, stops in order. */
@@ -412,12 +418,22 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
         if (shutdown.ended || gate == SiteLink.Gate.SEALED) {
             return;
         }
-        boolean gathers = replica.logWrites().isInRound() && core.role().leads() || core.asksToWait(); // R24
+        gathers =
+                core.role().leads() && (replica.logWrites().isInRound() || waitsForMore()) || core.asksToWait(); // R24
         if (!gathers && core.role() != Role.FAULTED) {
             // Commands that wait after a fault were never sent, and fail with that information.
             requests.propose(nowNanos(), core.role().leads(), gate == SiteLink.Gate.DRAINING, room, steps);
         }
         askForReads();
+    }
+
+    private boolean waitsForMore() {
+        Batching batching = requests.batching();
+        boolean waits = batching.waits(nowNanos(), core.commitIndex());
+        if (waits && batching.waitsForCallers()) {
+            node.loop().touchAt(this, batching.untilNanos());
+        }
+        return waits;
     }
 
     private void askForReads() {

@@ -254,7 +254,7 @@ public final class Commands {
                 if (opening != null && !opening.sent) {
                     sendUnit(List.of(opening), session, here, proposals);
                 }
-            } else if (!session.ordered || session.underWay == 0) {
+            } else if (session.maySend()) {
                 sendUnit(bunch(session), session, here, proposals);
             }
             session.list();
@@ -357,6 +357,7 @@ public final class Commands {
         submission.copies++;
         if (!submission.opens) {
             submission.session.underWay++;
+            submission.session.keepsOrder |= !submission.blocks;
         }
     }
 
@@ -531,6 +532,7 @@ public final class Commands {
     }
 
     private void fail(Submission submission, HandoverException reason) {
+        submission.session.keepsOrder = true; // only answeredBelow of a later batch makes its copies invalid
         resolve(submission);
         owner.completions().end(submission, null, reason);
     }

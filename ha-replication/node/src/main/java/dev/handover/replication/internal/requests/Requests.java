@@ -15,6 +15,7 @@ import dev.handover.replication.protocol.Effect;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.Proposal;
 import dev.handover.replication.protocol.Proposed;
 import dev.handover.replication.protocol.ReplicaProtocol;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ public final class Requests {
     private final PendingAnswers pendingAnswers;
     private final Reads reads;
     private final PayloadHolds holds = new PayloadHolds();
+    private final Batching batching = new Batching();
     /** The commands that are being proposed, until the core's answer was executed. */
     private final List<Proposed> batch = new ArrayList<>();
 
@@ -58,12 +60,17 @@ public final class Requests {
         return reads;
     }
 
+    public Batching batching() {
+        return batching;
+    }
+
     /** Accepts a command of a caller on this node. */
     public void arrived(Submission submission) {
         HandoverException reason = replica.endReason();
         if (reason != null) {
             completions.end(submission, null, reason);
         } else {
+            batching.arrived(submission.payloadLength());
             commands.arrived(submission);
         }
     }
@@ -77,6 +84,9 @@ public final class Requests {
     public void received(NodeId from, Message message, boolean leads) {
         if (message instanceof Message.Forward forward) {
             pendingAnswers.forwarded(from, forward, leads && !ended);
+            for (Proposal proposal : forward.proposals()) {
+                batching.arrived(proposal.payload().length);
+            }
         } else if (message instanceof Message.Replies replies && AnswerComparison.isIn(replies)) {
             applied.comparison().received(from, replies.replies());
         } else if (message instanceof Message.Replies replies && !ended) {
@@ -93,6 +103,7 @@ public final class Requests {
      */
     public void propose(long nowNanos, boolean leads, boolean drains, DiskRoom room, CoreSteps core) {
         batch.clear();
+        batching.sent();
         pendingAnswers.drainTo(batch);
         if (!drains) {
             commands.flush(nowNanos, batch);
@@ -122,10 +133,15 @@ public final class Requests {
             List<LogEntry> entries = apply.entries();
             replica.extensions().committed(entries);
             @Nullable Origin @Nullable [] waiting = pendingAnswers.waitingFor(entries);
-            replica.node().applier().run(new GroupApplier.Task(applied, entries, waiting, 0));
+            GroupApplier.Task task = new GroupApplier.Task(applied, entries, waiting, 0);
+            if (!LightApply.post(replica.node(), task)) {
+                replica.node().applier().run(task);
+            }
         } else if (effect instanceof Effect.Accepted accepted) {
             pendingAnswers.accepted(accepted.proposals(), accepted.firstIndex(), accepted.epoch());
-            holds.accepted(accepted.proposals().size(), accepted.firstIndex(), accepted.epoch());
+            int count = accepted.proposals().size();
+            holds.accepted(count, accepted.firstIndex(), accepted.epoch());
+            batching.appended(count, accepted.firstIndex() + count - 1, replica.nowNanos());
         } else if (effect instanceof Effect.Rejected rejected) {
             holds.rejected();
             pendingAnswers.rejected(rejected.proposals(), rejected.reason(), commands::rejected);

@@ -654,6 +654,11 @@ public final class GroupApplier {
         }
     }
 
+    /** Returns whether code of the application may run when more entries are applied. */
+    public boolean hasWaitingCallbacks() {
+        return !reads.isEmpty() || localReads.anybodyWaits() || snapshots.hasAskers();
+    }
+
     private void answerReads() {
         while (!failed && !reads.isEmpty() && reads.peek().index <= appliedIndex) {
             reads.remove().read.answer();

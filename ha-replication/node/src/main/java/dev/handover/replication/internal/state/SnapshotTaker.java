@@ -92,6 +92,10 @@ public final class SnapshotTaker {
         begunNanos = replica.environment().nanoTime();
     }
 
+    boolean hasAskers() {
+        return !askers.isEmpty();
+    }
+
     /** Begins a snapshot if it is due. */
     public void look() {
         boolean due = bytesSince >= everyBytes

@@ -118,6 +118,17 @@ final class Mailbox {
         return run(head.getAndSet(null));
     }
 
+    /** Runs all waiting tasks if each is {@linkplain Task#isLight light}; returns false if it has run none. */
+    boolean runIfLight() {
+        Task newest = head.get();
+        for (Task task = newest; task != null; task = task.next) {
+            if (!task.isLight()) {
+                return false;
+            }
+        }
+        return head.compareAndSet(newest, null) && run(newest);
+    }
+
     /** Runs the waiting tasks, and accepts no more. */
     void close() {
         run(head.getAndSet(CLOSED));

@@ -8,7 +8,9 @@ import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.ProtocolOptions;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -100,6 +102,11 @@ public final class NodeLoop extends Worker {
     /** Replicas that are not idle. */
     private final List<Member> ticked = new ArrayList<>();
 
+    /** Replicas that are touched at {@link #timedNanos}. */
+    private final Set<Member> timed = new LinkedHashSet<>();
+
+    private long timedNanos;
+
     private final TickRotation rotation = new TickRotation();
 
     private List<Member> touched = new ArrayList<>();
@@ -108,6 +115,9 @@ public final class NodeLoop extends Worker {
     private long nextTickNanos = nowNanos;
     private long lookedNanos = nowNanos;
     private volatile boolean silent;
+
+    /** The applier, if it has a light task for which it was not woken. */
+    private volatile @Nullable Worker helpedNext;
 
     private Observer observer = (paused, active) -> {};
     private long observedNanos = nowNanos;
@@ -131,6 +141,30 @@ public final class NodeLoop extends Worker {
     /** Sets the observer. Call it before the start. */
     public void observedBy(Observer value) {
         observer = value;
+    }
+
+    /**
+     * Posts a {@linkplain Task#isLight light} task to the applier. A thread that helps the event loop runs it
+     * afterwards, unless the applier is at work. On the event loop. Returns false after the applier's end.
+     */
+    public boolean postLight(Worker applier, Task task) {
+        if (!isHelped()) {
+            return applier.post(task);
+        }
+        boolean posted = applier.postQuietly(task);
+        helpedNext = applier;
+        return posted;
+    }
+
+    @Override
+    protected void afterHelp() {
+        Worker applier = helpedNext;
+        if (applier != null) {
+            helpedNext = null;
+            if (applier.sleeps()) {
+                applier.helpIfLight();
+            }
+        }
     }
 
     /** Stops sending heartbeats, so that other nodes take over. Needs no memory. Any thread. */
@@ -191,6 +225,14 @@ public final class NodeLoop extends Worker {
         touched.add(replica);
     }
 
+    /** Has the replica touched at this time or earlier. The event loop's own thread may be 1 ms late for it. */
+    public void touchAt(Member replica, long atNanos) {
+        if (timed.isEmpty() || atNanos - timedNanos < 0) {
+            timedNanos = atNanos;
+        }
+        timed.add(replica);
+    }
+
     /** Processes the heartbeat of another node for the groups that are idle on both. */
     public void beat(NodeId from, Message.Beat beat) {
         readClock();
@@ -224,6 +266,12 @@ public final class NodeLoop extends Worker {
                 tick(rotation.next(ticked.size()));
             }
         }
+        if (!timed.isEmpty() && nowNanos - timedNanos >= 0) {
+            for (Member replica : timed) {
+                replica.touch();
+            }
+            timed.clear();
+        }
         List<Member> acting = touched;
         touched = flushing;
         flushing = acting;
@@ -241,6 +289,8 @@ public final class NodeLoop extends Worker {
             return 0;
         } else if (silent) {
             return Long.MAX_VALUE; // no tick or heartbeat is due any longer
+        } else if (!timed.isEmpty()) {
+            return Math.max(0, Math.min(timedNanos - nowNanos, nextTickNanos - nowNanos));
         }
         return ticked.isEmpty()
                 ? beats.isIdle() ? Long.MAX_VALUE : Math.max(0, lookedNanos + lookNanos - nowNanos)

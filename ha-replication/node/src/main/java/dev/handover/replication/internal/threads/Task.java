@@ -15,6 +15,14 @@ public abstract class Task {
     public abstract void run();
 
     /**
+     * Returns whether the task is short and runs no code of the application, so that another thread of the node may run
+     * it. Called while no task of the mailbox runs.
+     */
+    public boolean isLight() {
+        return false;
+    }
+
+    /**
      * Handles whatever cannot wait while this task or an earlier one blocks the consumer. Called repeatedly by one
      * other thread, possibly while {@link #run} runs.
      *

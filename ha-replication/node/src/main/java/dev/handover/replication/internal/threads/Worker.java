@@ -35,6 +35,9 @@ public abstract class Worker implements Environment.Holder {
     private static final long EXIT_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int LAST_ATTEMPTS = 10;
+
+    /** A helping thread has work of its own, to which it returns after this many batches. */
+    private static final int HELPED_BATCHES = 3;
     /** Time after which this thread checks whether a helping thread has finished, which normally takes far less. */
     private static final long HELPED_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     /** Maximal delay with which this thread may wake for work that a helping thread has found to be due. */
@@ -57,6 +60,9 @@ public abstract class Worker implements Environment.Holder {
     private final Runnable ended = this::ended;
     /** Time at which the thread wakes by itself. */
     private volatile long asleepUntilNanos;
+    /** Whether the thread that holds {@link #running} is a helping one. */
+    private boolean helped;
+
     // Used only by this thread.
     private boolean slept;
     /** Whether this thread holds {@link #running} for good. */
@@ -109,10 +115,19 @@ public abstract class Worker implements Environment.Holder {
 
     /**
      * Runs the waiting tasks on the calling thread, unless another thread is running them and will find the rest as
-     * well. Tasks that arrive later are left to this worker's own thread. Must not be called by a thread that this one
-     * waits for.
+     * well. If tasks continue to arrive, they are soon left to this worker's own thread. Must not be called by a thread
+     * that this one waits for.
      */
     public final void help() {
+        help(false);
+    }
+
+    /** Does the same as {@link #help()} if all waiting tasks are {@linkplain Task#isLight light}, or else wakes. */
+    public final void helpIfLight() {
+        help(true);
+    }
+
+    private void help(boolean onlyLight) {
         if (!mailbox.hasTasks()) {
             return;
         }
@@ -125,12 +140,18 @@ public abstract class Worker implements Environment.Holder {
         }
         boolean stoodIn = mailbox.standIn();
         long sleepNanos = 0;
+        helped = true;
         try {
-            mailbox.runAll();
-            sleepNanos = afterBatch(true);
+            boolean any;
+            int batches = 0;
+            do {
+                any = onlyLight ? mailbox.runIfLight() : mailbox.runAll();
+                sleepNanos = afterBatch(any);
+            } while (any && ++batches < HELPED_BATCHES && mailbox.hasTasks() && !killed);
         } catch (RuntimeException | Error e) {
             helperFailure = e; // ends this worker's thread, as if the error had occurred there
         } finally {
+            helped = false;
             running.set(false);
         }
         if (stoodIn) {
@@ -143,6 +164,7 @@ public abstract class Worker implements Environment.Holder {
         if (due || ending || killed) {
             mailbox.wake();
         }
+        afterHelp();
     }
 
     /** Sets the action that runs on this thread if an error ends it. Call it before the start. */
@@ -405,6 +427,14 @@ public abstract class Worker implements Environment.Holder {
     public boolean answersAfterFailure() {
         return false;
     }
+
+    /** Returns whether a helping thread runs the present task, so that {@link #afterHelp} will follow. */
+    protected final boolean isHelped() {
+        return helped;
+    }
+
+    /** Called on a thread that has helped, when it no longer keeps others from running tasks. */
+    protected void afterHelp() {}
 
     /** Called as the last action on the thread. */
     public void ended() {}

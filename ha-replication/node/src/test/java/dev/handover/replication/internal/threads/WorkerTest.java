@@ -6,6 +6,8 @@ import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.internal.Environment;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -60,6 +62,37 @@ class WorkerTest {
         assertThat(opened.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         helper.join(LIMIT.toMillis());
         assertThat(helper.isAlive()).isFalse();
+    }
+
+    @Test
+    void shouldLeaveAllTasksToItsOwnThreadIfOneIsNotLight() {
+        List<String> threads = new CopyOnWriteArrayList<>();
+        worker.start();
+        Await.until("asleep", worker::sleeps);
+        worker.postQuietly(noting(threads, true));
+        worker.helpIfLight();
+        assertThat(threads).containsExactly(Thread.currentThread().getName());
+
+        threads.clear();
+        worker.postQuietly(noting(threads, false));
+        worker.postQuietly(noting(threads, true));
+        worker.helpIfLight();
+        Await.until("both have run", () -> threads.size() == 2);
+        assertThat(threads).containsOnly(NAME);
+    }
+
+    private static Task noting(List<String> threads, boolean light) {
+        return new Task() {
+            @Override
+            public void run() {
+                threads.add(Thread.currentThread().getName());
+            }
+
+            @Override
+            public boolean isLight() {
+                return light;
+            }
+        };
     }
 
     /** A process with a full heap: what its threads have to say at their end must not be lost. */
