@@ -5,7 +5,6 @@ import dev.handover.NotLeaderException;
 import dev.handover.OutcomeUnknownException;
 import dev.handover.OverloadedException;
 import dev.handover.internal.Environment;
-import dev.handover.replication.internal.threads.Answer;
 import dev.handover.shared.KeyOrder.Access;
 import dev.handover.shared.KeyOrder.Ticket;
 import dev.handover.shared.Request.Key;
@@ -110,9 +109,7 @@ final class AsyncCalls {
     /** Begins a call. The future also gets the exceptions of {@code arguments}, which runs on this thread. */
     <A extends @Nullable Object, T extends @Nullable Object> CompletableFuture<T> call(
             Supplier<Operation<A, T>> arguments) {
-        // Like the node's own futures, it refuses a wait on the node's threads.
-        CompletableFuture<T> result =
-                calls.session() instanceof Answer<?> own ? own.newIncompleteFuture() : environment.newFuture();
+        CompletableFuture<T> result = calls.newFuture();
         Call<A, T> call;
         CompletableFuture<?> ready;
         try {

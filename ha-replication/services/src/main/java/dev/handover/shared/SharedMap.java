@@ -186,7 +186,9 @@ public final class SharedMap<K, V> {
      * stock.compute("tea", left -> left == null ? 10 : left - 1)}. The entry keeps its time to live.
      *
      * @param change gets the present value, or null if there is none, and returns the new one, or null to remove it. It
-     *     runs on the calling thread, and again if another instance has changed the value meanwhile. It may
+     *     runs on the calling thread, and again if another instance has changed the value meanwhile. Calls that wait
+     *     together on one instance are stored as one change, so it may get the result of an earlier call that is not
+     *     stored yet; if that fails, it runs again. It may
      *     modify its argument and return it. If it throws for the newest value, nothing has changed, and the caller
      *     gets the exception
      * @return what the function has returned at last
@@ -259,8 +261,9 @@ public final class SharedMap<K, V> {
 
     /**
      * Calls the listener with all present entries and then after each change, on a thread of its own. If it is slow, it
-     * skips intermediate values, but never the last one. It also skips keys and values that cannot be decoded. These
-     * and its exceptions are logged. An entry whose time to live has ended is reported when the leader has removed it.
+     * skips intermediate values, but never the last one. Calls of {@code compute} that are stored together are one
+     * change. It also skips keys and values that cannot be decoded. These and its exceptions are logged. An entry whose
+     * time to live has ended is reported when the leader has removed it.
      *
      * @return ends the thread, which also ends with the node
      */

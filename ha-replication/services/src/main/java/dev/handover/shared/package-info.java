@@ -7,7 +7,8 @@
  * delay commands. `Trie` is the map in it, with the `KeyHash` of its process. `Calls` sends requests and waits for
  * answers. The machine has the `Environment` of its node, and all other parts get it there.
  * `LevelGate` holds back the requests that preview 3 cannot read until the group has their feature level.
- * Maps: `Updates` runs `compute` and `replace` in the order of its `KeyQueues`, `ChangeNotifier` calls a listener,
+ * Maps: `Updates` runs `compute` and `replace`. Each `UpdateCall` waits in a `KeyQueue`, and those that wait together
+ * become one `UpdateChain`. `ChangeNotifier` calls a listener,
  * `SteadyClock` measures times to live, and `Expiry` removes entries that are due. `MapCodec` converts keys and values.
  * A `SharedTransaction`, `putAll` and `clear` are one `Batch`, which `BatchOutcome` applies.
  * `MapView` is a map at one moment, and `ConcurrentMapView` is `asMap()`.

@@ -28,7 +28,7 @@ final class SharedStateMutations {
             NodeMutation.of(
                     "compute-without-end",
                     MapWorkload.class,
-                    "Updates",
+                    "UpdateCall",
                     "deadlineNanos = environment.nanoTime() + timeoutNanos;",
                     "deadlineNanos = environment.nanoTime() + 1000 * timeoutNanos;"),
             NodeMutation.of(
