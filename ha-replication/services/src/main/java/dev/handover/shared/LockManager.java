@@ -17,12 +17,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -34,15 +32,24 @@ import org.slf4j.Logger;
  * Gets and releases the locks of this process. While it has any, it sends a sign of life every two seconds. Each one
  * that is applied renews a lease, which ends before the leader may take the process for silent.
  */
-final class LockManager implements Runnable {
+final class LockManager implements Runnable, LockSeries.Owner {
     private static final Logger LOG = Loggers.of(LockManager.class);
     private static final long ALIVE_NANOS = TimeUnit.SECONDS.toNanos(2);
     /** How long a check of a lock waits for the group, also beyond the lease. */
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long LEASE_NANOS = SilenceDetector.SILENCE_NANOS - 2 * CHECK_NANOS;
-    /** Given to a waiting call instead of a token. */
-    private static final long ASK_AGAIN = 0;
+    /** A lock that is held for longer gains little from a {@link LockSeries}. */
+    private static final long SHORT_HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** For this time after other locks have outdated the tokens of a series, no further one begins. */
+    private static final long NO_SERIES_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /**
+     * A lock that a caller of this process has got.
+     *
+     * @param series null if the group has the claim as the holder
+     */
+    record Hold(String name, Claim claim, long token, long sinceNanos, @Nullable LockSeries series) {}
 
     private final Environment environment;
     private final Calls calls;
@@ -51,44 +58,15 @@ final class LockManager implements Runnable {
     private final UUID process;
     private final LockSupervisor supervisor;
     private final AtomicLong requests = new AtomicLong();
-    private final Map<Claim, Waiter> waiters = new ConcurrentHashMap<>();
+    private final Map<Claim, LockWaiter> waiters = new ConcurrentHashMap<>();
     /** Claims that are not released yet. */
     private final Set<Claim> own = ConcurrentHashMap.newKeySet();
 
     private final AtomicLong leaseEndNanos;
     private volatile long nextSignNanos;
+    private volatile long seriesFromNanos;
     private volatile CompletableFuture<?> releases = CompletableFuture.completedFuture(null);
     private volatile Trie<LockState> seen;
-
-    /** A call that waits for a lock. */
-    private final class Waiter {
-        private final Thread thread = Thread.currentThread();
-        private final Queue<Long> tokens = new ConcurrentLinkedQueue<>();
-        /** Whether the group has answered the request, and queued it. */
-        volatile boolean queued;
-        /** Whether the group may have the request. */
-        boolean sent;
-
-        void offer(long token) {
-            tokens.add(token);
-            environment.unpark(thread);
-        }
-
-        /** Returns the next token; null if there is none within this time. */
-        @Nullable
-        Long poll(long nanos) throws InterruptedException {
-            long begun = environment.nanoTime();
-            while (!Thread.interrupted()) {
-                Long token = tokens.poll();
-                long left = nanos - (environment.nanoTime() - begun);
-                if (token != null || left <= 0) {
-                    return token;
-                }
-                environment.park(left);
-            }
-            throw new InterruptedException();
-        }
-    }
 
     LockManager(Calls calls, SharedMachine machine) {
         environment = calls.environment();
@@ -97,6 +75,7 @@ final class LockManager implements Runnable {
         process = environment.randomUuid();
         leaseEndNanos = new AtomicLong(environment.nanoTime());
         nextSignNanos = environment.nanoTime();
+        seriesFromNanos = environment.nanoTime();
         node = calls.log().status().self().node().value();
         supervisor = new LockSupervisor(calls, machine, process, this::maintain, this::wakeAll);
         seen = machine.content().locks();
@@ -122,7 +101,7 @@ final class LockManager implements Runnable {
 
     /** @param waited whether the new holder was in the queue, and so learns of the grant only from its own copy */
     private void granted(Content now, LockState lock, boolean waited) {
-        Waiter waiter = waiters.get(lock.holder());
+        LockWaiter waiter = waiters.get(lock.holder());
         Host host = machine.host();
         if (waiter != null) {
             waiter.offer(lock.token());
@@ -151,21 +130,36 @@ final class LockManager implements Runnable {
     }
 
     private @Nullable SharedLock tryLock(String name, long patienceNanos, long answerNanos, boolean awaitsRelease) {
-        Claim claim = new Claim(process, requests.incrementAndGet());
+        long begun = environment.nanoTime();
+        long leftNanos = patienceNanos;
+        do {
+            LockWaiter waiter = new LockWaiter(environment, new Claim(process, requests.incrementAndGet()));
+            long token = claim(name, waiter, leftNanos, answerNanos);
+            if (token != LockWaiter.START_OVER) {
+                Hold hold = new Hold(name, waiter.claim, token, environment.nanoTime(), waiter.series());
+                return token == 0 ? null : new SharedLock(this, hold, awaitsRelease);
+            }
+            leftNanos = patienceNanos - (environment.nanoTime() - begun);
+        } while (leftNanos > 0);
+        return null;
+    }
+
+    /** Does the same as {@link #acquire}, and withdraws a request that was not granted. */
+    private long claim(String name, LockWaiter waiter, long patienceNanos, long answerNanos) {
+        Claim claim = waiter.claim;
         Request.Lock request = new Request.Lock(name, node, process, claim.request(), patienceNanos > 0);
-        Waiter waiter = new Waiter();
         waiters.put(claim, waiter);
         own.add(claim);
         long token = 0;
         try {
             token = acquire(request, waiter, patienceNanos, answerNanos);
-            return token == 0 ? null : new SharedLock(this, name, claim, token, awaitsRelease);
+            return token;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return null;
+            return 0;
         } catch (HandoverException e) {
             if (Thread.currentThread().isInterrupted()) {
-                return null;
+                return 0;
             }
             throw e.retry() == HandoverException.Retry.MAY_APPLY_TWICE
                     ? new NotLeaderException("lock '" + name + "' was not granted in time, and the request is"
@@ -173,7 +167,10 @@ final class LockManager implements Runnable {
                     : e;
         } finally {
             waiters.remove(claim);
-            if (token == 0 && waiter.sent) {
+            LockSeries series = waiter.end();
+            if (token <= 0 && series != null) {
+                series.release(claim); // in case its token has just arrived
+            } else if (token == 0 && waiter.sent) {
                 release(name, claim);
             } else if (token == 0) {
                 own.remove(claim);
@@ -181,8 +178,8 @@ final class LockManager implements Runnable {
         }
     }
 
-    /** Returns the token; 0 if the lock was not granted in time. */
-    private long acquire(Request.Lock request, Waiter waiter, long patienceNanos, long answerNanos)
+    /** Returns the token, or {@link LockWaiter#START_OVER}; 0 if the lock was not granted in time. */
+    private long acquire(Request.Lock request, LockWaiter waiter, long patienceNanos, long answerNanos)
             throws InterruptedException {
         long sentNanos = environment.nanoTime();
         long token;
@@ -206,7 +203,7 @@ final class LockManager implements Runnable {
             if (next == null) {
                 return 0;
             }
-            token = next != ASK_AGAIN ? next : Answers.number(calls.submit(request, answerNanos));
+            token = next != LockWaiter.ASK_AGAIN ? next : Answers.number(calls.submit(request, answerNanos));
         }
         return token;
     }
@@ -241,8 +238,54 @@ final class LockManager implements Runnable {
                 || lock.waiting().stream().anyMatch(claim -> !claim.process().equals(process));
     }
 
+    /** Releases a lock. If calls of this process are next in its queue, they may become a series. */
+    CompletableFuture<?> release(Hold hold) {
+        if (hold.series != null) {
+            return hold.series.release(hold.claim);
+        }
+        List<LockWaiter> next = ownSuccessors(hold);
+        return next.size() < LockSeries.FEWEST_MEMBERS
+                ? release(hold.name, hold.claim)
+                : new LockSeries(calls, machine, this, hold.name, hold.token).start(hold.claim, next);
+    }
+
+    /** Returns the calls of this process that directly follow the holder; none if a series is unlikely to pay. */
+    private List<LockWaiter> ownSuccessors(Hold hold) {
+        Content now = machine.content();
+        LockState lock = now.locks().get(hold.name);
+        long nanos = environment.nanoTime();
+        if (lock == null
+                || lock.token() != hold.token
+                || now.lastToken() != hold.token
+                || nanos - hold.sinceNanos > SHORT_HOLD_NANOS
+                || nanos - seriesFromNanos < 0) {
+            return List.of();
+        }
+        List<LockWaiter> next = new ArrayList<>();
+        for (Claim claim : lock.waiting()) {
+            LockWaiter waiter = waiters.get(claim);
+            if (waiter == null || next.size() == LockSeries.MOST_MEMBERS) {
+                break;
+            }
+            next.add(waiter);
+        }
+        return next;
+    }
+
+    /** Gets and releases a lock that no other call uses, and that the status leaves out. */
+    @Override
+    public CompletableFuture<Long> newToken() {
+        seriesFromNanos = environment.nanoTime() + NO_SERIES_NANOS;
+        Claim claim = new Claim(process, requests.incrementAndGet());
+        String name = Updates.TURN_PREFIX + process + "/" + claim.request();
+        CompletableFuture<byte[]> answer = calls.send(new Request.Lock(name, node, process, claim.request(), false));
+        release(name, claim);
+        return answer.thenApply(Answers::number);
+    }
+
     /** Releases a lock, or withdraws a request for it. If that fails, {@link #maintain} repeats it. */
-    CompletableFuture<?> release(String name, Claim claim) {
+    @Override
+    public CompletableFuture<?> release(String name, Claim claim) {
         own.remove(claim);
         return calls.send(new Request.Unlock(name, process, claim.request()));
     }
@@ -257,8 +300,10 @@ final class LockManager implements Runnable {
             return;
         }
         long deadlineNanos = environment.nanoTime() + calls.timeout().toNanos();
-        CompletableFuture<?> applied =
-                release.thenCompose(answer -> calls.session()).thenCompose(open -> open.read(() -> true));
+        CompletableFuture<?> applied = release.thenCompose(answer -> calls.session())
+                .thenCompose(open -> open.position().index() <= machine.lastIndex()
+                        ? CompletableFuture.completedFuture(true)
+                        : open.read(() -> true));
         boolean interrupted = false;
         while (true) {
             interrupted |= Thread.interrupted();
@@ -283,24 +328,29 @@ final class LockManager implements Runnable {
         leaseEndNanos.accumulateAndGet(sentNanos + LEASE_NANOS, (end, next) -> next - end > 0 ? next : end);
     }
 
-    boolean isHeld(String name, Claim claim, long token) {
+    boolean isHeld(Hold hold) {
         long begun = environment.nanoTime();
         long leaseNanos = leaseEndNanos.get() - begun;
         long patienceNanos = Math.max(leaseNanos, CHECK_NANOS);
         try {
-            if (leaseNanos <= 0 && own.contains(claim)) {
+            if (leaseNanos <= 0 && (own.contains(hold.claim) || hold.series != null && isHolder(hold))) {
                 renewNow();
             }
-            return calls.read(
-                    () -> {
-                        LockState lock = machine.content().locks().get(name);
-                        return lock != null && lock.holder().equals(claim) && lock.token() == token;
-                    },
-                    patienceNanos - (environment.nanoTime() - begun));
+            return calls.read(() -> isHolder(hold), patienceNanos - (environment.nanoTime() - begun));
         } catch (HandoverException e) {
-            LOG.debug("lock '{}' cannot be confirmed", name, e);
+            LOG.debug("lock '{}' cannot be confirmed", hold.name, e);
             return false;
         }
+    }
+
+    /** Returns whether the caller has the lock according to this copy. */
+    private boolean isHolder(Hold hold) {
+        Content now = machine.content();
+        if (hold.series != null) {
+            return hold.series.isHeldBy(hold.claim, now);
+        }
+        LockState lock = now.locks().get(hold.name);
+        return lock != null && lock.holder().equals(hold.claim) && lock.token() == hold.token;
     }
 
     private void renewNow() {
@@ -320,9 +370,12 @@ final class LockManager implements Runnable {
     private boolean maintain(Content now) {
         Map<Claim, String> known = claimsIn(now);
         waiters.forEach((claim, waiter) -> {
-            if (waiter.queued && !known.containsKey(claim)) { // it was dropped because this process was silent
+            LockSeries series = waiter.series();
+            if (series != null && series.isDropped(machine.content())) {
+                waiter.hand(LockWaiter.START_OVER);
+            } else if (series == null && waiter.queued && !known.containsKey(claim)) { // this process was silent
                 waiter.queued = false;
-                waiter.offer(ASK_AGAIN);
+                waiter.offer(LockWaiter.ASK_AGAIN);
             }
         });
         if (!calls.followsOtherSite()) {
@@ -379,7 +432,10 @@ final class LockManager implements Runnable {
     /** Lets waiting calls ask again, which fails because the replica has ended. */
     private void wakeAll() {
         machine.unlisten(this);
-        waiters.values().forEach(waiter -> waiter.offer(ASK_AGAIN));
+        waiters.values().forEach(waiter -> {
+            waiter.offer(LockWaiter.ASK_AGAIN);
+            waiter.hand(LockWaiter.START_OVER); // if it is in a series
+        });
     }
 
     /** Returns whether this process looks after locks, which it does while any process has one. */

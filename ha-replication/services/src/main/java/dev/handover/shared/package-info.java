@@ -15,7 +15,8 @@
  * Caches: maps with the names of `Caches`. Writes carry their `CacheSizes`, `Eviction` applies those, and `CacheRoom`
  * keeps all within the free memory.
  * Futures: `AsyncCalls` bounds and completes them, `KeyOrder` orders them, and `AsyncUpdate` is their `compute`.
- * Locks: `LockManager` has those of this process. `LockSupervisor` frees those of processes that are gone
+ * Locks: `LockManager` has those of this process, and a `LockWaiter` for each call that waits. Those that follow each
+ * other in a queue become a `LockSeries`. `LockSupervisor` frees those of processes that are gone
  * (`EndedProcesses`, `SilenceDetector`). `internal.locks` has the locks of threads and of scheduled jobs.
  * `GroupJoins` orders concurrent calls of `SharedState.join`.
  * Rate limits: `LimitBucket` gives permits, `LimitReporter` reports them to a `LimitGroup`, and `LimitCosts` charges

@@ -143,4 +143,11 @@ class ContentionTest {
         assertThat(cost.rounds).isLessThan(1.1);
         assertThat(cost.leastShare).isGreaterThan(0.2);
     }
+
+    @Test
+    void shouldPassALockOnWithinAnInstanceWithoutWaitingForACommand() throws Exception {
+        Cost cost = measure(1, 16, 500, ContentionTest::lock);
+        assertThat(cost.commands).isLessThan(2.1);
+        assertThat(cost.rounds).isLessThan(0.3);
+    }
 }

@@ -44,7 +44,7 @@ final class SharedStateMutations {
                     "while (round.content.caches().bytes() > room && round.mayContinue()) {",
                     "room = Long.MAX_VALUE; while (room < 0) {"),
             NodeMutation.of(
-                    "release-not-awaited", LockWorkload.class, "SharedLock", "manager.awaitRelease(name, sent);", ""),
+                    "release-not-awaited", LockWorkload.class, "SharedLock", "manager.awaitRelease(hold.name(), sent);", ""),
             NodeMutation.of(
                     "holder-waits-beyond-lease",
                     LockWorkload.class,
