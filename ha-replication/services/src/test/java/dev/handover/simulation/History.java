@@ -41,7 +41,12 @@ final class History<S> {
 
     /** Returns one of the objects that are in use now. */
     String key(Instance instance) {
-        return "k" + world.now() / KEY_NANOS + "-" + instance.random.nextInt(2);
+        return key(instance.random.nextInt(2));
+    }
+
+    /** Returns the first or second of these objects. */
+    String key(int number) {
+        return "k" + world.now() / KEY_NANOS + "-" + number;
     }
 
     /** Returns all objects so far. */

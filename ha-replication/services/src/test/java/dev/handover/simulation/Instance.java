@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -32,6 +33,8 @@ final class Instance {
 
     /** Calls of shared state wait this long for the first synchronization. */
     private static final Duration FIRST_WAIT = Duration.ofMinutes(1);
+
+    private static final long TOGETHER_NANOS = Duration.ofMillis(1500).toNanos();
 
     /** The end of a call: its result or its failure, and its times by the simulator's clock. */
     record Outcome<T>(T value, HandoverException failure, long beganNanos, long endedNanos) {
@@ -233,6 +236,29 @@ final class Instance {
                     }
                     begun[0] = true;
                     return 1 + (long) (random.nextExponential() * meanPauseMillis * 1e6);
+                })
+                .start();
+    }
+
+    /**
+     * Starts this number of threads at once, every one and a half seconds, unless calls of the last ones are in
+     * progress. Each gets its number among all of them. It takes no random number of this instance.
+     */
+    void repeatTogether(String name, int threads, IntConsumer action) {
+        int[] started = {0};
+        int[] ended = {0};
+        process.newLoop(name, () -> {
+                    if (!runs() || world.isQuiet()) {
+                        return -1;
+                    }
+                    for (int left = started[0] == ended[0] ? threads : 0; left > 0; left--) {
+                        int number = started[0]++;
+                        spawn(name, () -> {
+                            action.accept(number);
+                            ended[0]++;
+                        });
+                    }
+                    return TOGETHER_NANOS - world.now() % TOGETHER_NANOS; // at the same time as other instances
                 })
                 .start();
     }

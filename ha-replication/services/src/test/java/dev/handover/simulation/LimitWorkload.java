@@ -16,6 +16,8 @@ final class LimitWorkload implements Workload {
     private static final int WINDOW_SECONDS = 10;
     private static final long WINDOW_NANOS = Duration.ofSeconds(WINDOW_SECONDS).toNanos();
 
+    private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
+
     private record Permit(long nanos, Site site) {}
 
     private final World world;
@@ -44,11 +46,23 @@ final class LimitWorkload implements Workload {
             SharedLimit ordinary = instance.shared.limit("calls", PERMITS, Duration.ofSeconds(1));
             SharedLimit limit = strict ? ordinary.strict() : ordinary;
             instance.repeat("limit", 40, () -> {
-                if (limit.tryAcquire()) {
+                if (!rests(instance) && limit.tryAcquire()) {
                     given(instance);
                 }
             });
         });
+    }
+
+    /**
+     * In every other second, an instance makes no calls just after it was cut off. It then has no report that waits for
+     * an answer, and must notice the cut in another way.
+     */
+    private boolean rests(Instance instance) {
+        long now = world.now();
+        return strict
+                && now / SECOND_NANOS % 2 == 0
+                && world.disturbances.since(Kind.ISOLATION, instance.machine, now)
+                && !world.disturbances.since(Kind.ISOLATION, instance.machine, now - SECOND_NANOS * 3 / 10);
     }
 
     private void given(Instance instance) {

@@ -22,6 +22,8 @@ final class LockWorkload implements Workload {
     /** A call of {@code isValid} that begins after the end of the lease still asks the group for a second. */
     private static final long MOMENT_NANOS = Duration.ofMillis(1200).toNanos();
 
+    private static final String CROWDED = "crowded";
+
     private static final class Owner {
         final Instance instance;
         final String name;
@@ -76,6 +78,23 @@ final class LockWorkload implements Workload {
                 instance.spawn("first owner", () -> handOver(instance));
             }
         });
+        instance.repeatTogether("crowd", 6, number -> useTogether(instance, number));
+    }
+
+    /** Most holds are so short that the threads of an instance pass the lock on among themselves. */
+    private void useTogether(Instance instance, int number) {
+        Duration patience = Duration.ofMillis(number % 5 == 3 ? 10 : 3000);
+        Outcome<SharedLock> got =
+                instance.call("tryLock " + CROWDED, patience, () -> instance.shared.tryLock(CROWDED, patience));
+        if (got.value() != null) {
+            Owner owner = add(new Owner(instance, CROWDED, got));
+            instance.sleep(number % 11 == 8 ? 400 : 1); // long enough to meet faults and other locks
+            if (number % 3 == 2) {
+                checkValid(owner, got.value());
+            }
+            owner.closed = true;
+            got.value().close();
+        }
     }
 
     private void use(Instance instance, String name) {
@@ -206,7 +225,7 @@ final class LockWorkload implements Workload {
     public void checkAtEnd() {
         Instance instance = Plan.pick(world.random, world.leadingSite().running());
         Duration patience = Duration.ofSeconds(12);
-        for (String name : List.of("one", "other")) {
+        for (String name : List.of("one", "other", CROWDED)) {
             Outcome<SharedLock> got = instance.call("tryLock", patience, () -> instance.shared.tryLock(name, patience));
             world.check(got.value() != null, () -> "lock " + name + " is never freed: " + instance.shared.status());
             if (got.value() != null) {

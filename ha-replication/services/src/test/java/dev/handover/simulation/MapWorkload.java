@@ -5,6 +5,7 @@ import dev.handover.replication.Consistency;
 import dev.handover.shared.SharedMap;
 import dev.handover.simulation.History.Call;
 import dev.handover.simulation.Instance.Outcome;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 
 /** A map is linearizable, and an instance reads its own writes from its own copy. */
@@ -33,6 +34,34 @@ final class MapWorkload implements Workload {
         instance.repeat("map", 250, () -> call(instance, map, seen));
         instance.repeat("map", 250, () -> call(instance, map, seen));
         instance.repeat("own writes", 600, () -> readOwnWrite(instance));
+        instance.repeatTogether("compute", 3, number -> computeTogether(instance, map, number));
+    }
+
+    /** Some functions throw, and their exceptions show the values that they have seen. */
+    private void computeTogether(Instance instance, SharedMap<String, String> map, int number) {
+        String key = history.key(0);
+        if (number % 4 != 1) {
+            append(instance, map, key, String.valueOf(++lastValue));
+            return;
+        }
+        history.make(instance, key, new Call<>("throw", null, String::equals), () -> {
+            try {
+                return map.compute(key, old -> {
+                    throw new NoSuchElementException(text(old));
+                });
+            } catch (NoSuchElementException e) {
+                return e.getMessage();
+            }
+        });
+    }
+
+    private void append(Instance instance, SharedMap<String, String> map, String key, String value) {
+        history.make(
+                instance,
+                key,
+                new Call<>(
+                        "append " + value, old -> old + "+" + value, (old, answer) -> answer.equals(old + "+" + value)),
+                () -> map.compute(key, old -> text(old) + "+" + value));
     }
 
     private static String text(String value) {
@@ -71,15 +100,7 @@ final class MapWorkload implements Workload {
                                 old -> old.equals(expected) ? value : old,
                                 (old, answer) -> answer.equals(old.equals(expected))),
                         () -> map.replace(key, expected, value));
-            case 4, 5 ->
-                history.make(
-                        instance,
-                        key,
-                        new Call<>(
-                                "append " + value,
-                                old -> old + "+" + value,
-                                (old, answer) -> answer.equals(old + "+" + value)),
-                        () -> map.compute(key, old -> text(old) + "+" + value));
+            case 4, 5 -> append(instance, map, key, value);
             case 6 ->
                 history.make(
                         instance,

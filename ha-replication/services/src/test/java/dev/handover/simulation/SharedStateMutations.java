@@ -32,6 +32,18 @@ final class SharedStateMutations {
                     "deadlineNanos = environment.nanoTime() + timeoutNanos;",
                     "deadlineNanos = environment.nanoTime() + 1000 * timeoutNanos;"),
             NodeMutation.of(
+                    "chain-unconfirmed",
+                    MapWorkload.class,
+                    "UpdateChain",
+                    "confirmed ? Ending.CONFIRMED : Ending.CONFLICT",
+                    "Ending.CONFIRMED"),
+            NodeMutation.of(
+                    "series-foreign-tokens",
+                    LockWorkload.class,
+                    "LockSeries",
+                    "hasOldTokens = lastToken != tokenBefore + members.size();",
+                    ""),
+            NodeMutation.of(
                     "transaction-reads-unchecked",
                     TransactionWorkload.class,
                     "SharedTransaction",
@@ -44,7 +56,11 @@ final class SharedStateMutations {
                     "while (round.content.caches().bytes() > room && round.mayContinue()) {",
                     "room = Long.MAX_VALUE; while (room < 0) {"),
             NodeMutation.of(
-                    "release-not-awaited", LockWorkload.class, "SharedLock", "manager.awaitRelease(hold.name(), sent);", ""),
+                    "release-not-awaited",
+                    LockWorkload.class,
+                    "SharedLock",
+                    "manager.awaitRelease(hold.name(), sent);",
+                    ""),
             NodeMutation.of(
                     "holder-waits-beyond-lease",
                     LockWorkload.class,
