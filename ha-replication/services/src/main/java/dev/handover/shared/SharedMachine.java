@@ -2,6 +2,7 @@ package dev.handover.shared;
 
 import dev.handover.internal.Environment;
 import dev.handover.replication.Command;
+import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.StateSnapshot;
 import dev.handover.replication.internal.HostedStateMachine;
@@ -9,6 +10,7 @@ import dev.handover.shared.Content.Claim;
 import dev.handover.shared.Content.Entry;
 import dev.handover.shared.Content.LockState;
 import dev.handover.shared.Content.Moment;
+import dev.handover.shared.internal.inspection.Inspector;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -18,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Applies requests. The state can be read on any thread. */
@@ -172,6 +175,14 @@ final class SharedMachine implements StateMachine, HostedStateMachine {
     /** Returns whether this copy has been up to date at some time. */
     boolean wasReady() {
         return wasReady;
+    }
+
+    @Override
+    public CompletableFuture<String> inspect(String question, int maxChars, LongSupplier wallMillis) {
+        Host replica = host;
+        ReplicatedLog log = replica == null ? null : replica.log(ReplicatedLog.class);
+        return new Inspector(question, maxChars)
+                .answer(environment, log, this::content, () -> timeMillis(wallMillis.getAsLong()));
     }
 
     // ---- time

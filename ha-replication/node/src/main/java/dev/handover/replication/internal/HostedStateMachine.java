@@ -4,6 +4,8 @@ import dev.handover.NodeId;
 import dev.handover.internal.Environment;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +59,14 @@ public interface HostedStateMachine {
      * @param settled whether this replica leads and has applied its whole log
      */
     long stampMillis(long wallMillis, boolean settled);
+
+    /**
+     * Answers a question of an operator's tool about the state. Any thread.
+     *
+     * @param maxChars maximum length of the answer, which is one line of ASCII
+     * @param wallMillis the node's wall clock
+     */
+    CompletableFuture<String> inspect(String question, int maxChars, LongSupplier wallMillis);
 
     /** For the test kit: continues as if the time up to this value of {@link #timeMillis} had passed. */
     void skipTo(long millis);
