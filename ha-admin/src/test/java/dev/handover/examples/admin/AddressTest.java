@@ -8,21 +8,31 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ProjectFiles;
 import dev.handover.Tier;
-import dev.handover.election.zookeeper.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.ZooKeeperAccess;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
+import dev.handover.election.zookeeper.ZooKeeperTls;
+import dev.handover.harness.Program;
 import dev.handover.netty.NettyTransport;
 import dev.handover.netty.TlsOptions;
+import dev.handover.netty.internal.Inquiry;
 import dev.handover.netty.ops.OpsServer;
 import dev.handover.ops.OpsModel;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.storage.StorageOptions;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.zookeeper.server.ZooKeeperServerMain;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -118,17 +128,95 @@ class AddressTest {
                 .contains("the operations port", "Use the port at which the nodes reach each other");
     }
 
-    @Test
-    void shouldFindZooKeeperAndItsZnode() throws Exception {
-        EmbeddedZooKeeper zooKeeper = keep(TestNodes.startZooKeeper(directory.resolve("zookeeper")));
-        HaNode a = join(node("a")
-                .configurationStore(ZooKeeperConfigurationStore.builder(zooKeeper.connectString())
-                        .cluster("shop")
-                        .build()));
+    /** Returns the first command in a page that begins with these words, as far as a shell passes it on. */
+    private static String[] ofPage(String page, String words) throws IOException {
+        Matcher command = Pattern.compile("ha-admin (" + words + "[^`>\\n]*)").matcher(ProjectFiles.page(page));
+        assertThat(command.find()).as(words).isTrue();
+        return Pattern.compile("\"([^\"]*)\"|\\S+")
+                .matcher(command.group(1).replaceAll("\\b(G|orders)\\b", "g").replace("NODE", "a"))
+                .results()
+                .map(word -> word.group(1) == null ? word.group() : word.group(1))
+                .toArray(String[]::new);
+    }
 
-        assertThat(succeeded(run("config show --group g --address " + address(a))))
+    @Test
+    void shouldRunTheCommandsOfTheManualWithOneVariable() throws Exception {
+        String voters = TestNodes.voters("a");
+        HaNode a = join(TestNodes.voter("a", voters, directory.resolve("a")));
+        join(node("b").voters(voters));
+        Map<String, String> variables = Map.of("HA_ADMIN_ADDRESS", address(a));
+        String members = "membership-and-upgrades.md";
+
+        for (String[] command : List.of(
+                ofPage(members, "transfer --group"),
+                ofPage(members, "drain b"),
+                ofPage("continuity.md", "drills stop --note"),
+                ofPage("continuity.md", "drills allow"),
+                ofPage("continuity.md", "proofs"),
+                ofPage("evidence.md", "evidence export"))) {
+            succeeded(Ran.with(variables, "", command));
+        }
+        assertThat(Ran.with(variables, "", ofPage(members, "member remove --group"))
+                        .err())
+                .contains("refused: node a");
+        assertThat(Ran.with(variables, "", ofPage(members, "member admit --group"))
+                        .err())
+                .contains("was not removed");
+    }
+
+    /** The refusal is that of a node of preview 3, which does not know the frame. */
+    @Test
+    void shouldNameTheOptionsThatAnOlderNodeNeeds() throws Exception {
+        ServerSocket older = keep(new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1")));
+        FutureTask<Ran> asking = new FutureTask<>(() -> run("status --address 127.0.0.1:" + older.getLocalPort()));
+        new Thread(asking).start();
+        String refusal = "malformed message at byte 0: does not belong in phase GREETING";
+        DataOutputStream out = new DataOutputStream(keep(older.accept()).getOutputStream());
+        out.writeInt(1 + Short.BYTES + refusal.length());
+        out.writeByte(Inquiry.REFUSE);
+        out.writeUTF(refusal);
+
+        assertThat(failed(Await.get(asking))).contains("older release", "Give --voters or --zookeeper");
+    }
+
+    @Test
+    void shouldFindZooKeeperAndTakeItsPasswordsFromAFile() throws Exception {
+        Path stores = ProjectFiles.ROOT.resolve("ha-election/src/test/resources/tls");
+        int port = FreePort.next();
+        Path server = Files.write(
+                directory.resolve("zoo.cfg"),
+                List.of(
+                        "dataDir=" + directory.resolve("zookeeper"),
+                        "secureClientPort=" + port,
+                        "secureClientPortAddress=127.0.0.1",
+                        "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
+                        "ssl.keyStore.location=" + stores.resolve("server.p12"),
+                        "ssl.keyStore.password=secret",
+                        "ssl.trustStore.location=" + stores.resolve("ca.p12"),
+                        "ssl.trustStore.password=secret",
+                        "admin.enableServer=false"));
+        keep(Program.java(ZooKeeperServerMain.class).with(server.toString()).start());
+        HaNode a = join(node("a")
+                .configurationStore(ZooKeeperConfigurationStore.builder("127.0.0.1:" + port)
+                        .cluster("shop")
+                        .tls(ZooKeeperTls.trusting(stores.resolve("ca.p12"), "secret")
+                                .key(stores.resolve("client.p12"), "secret"))
+                        .access(ZooKeeperAccess.digest("orders", "hunter2"))
+                        .build()));
+        Path settings = Files.write(
+                directory.resolve("settings"),
+                List.of(
+                        "address=" + address(a),
+                        "zookeeper-trust=" + stores.resolve("ca.p12"),
+                        "zookeeper-trust-password=secret",
+                        "zookeeper-key=" + stores.resolve("client.p12"),
+                        "zookeeper-key-password=secret",
+                        "zookeeper-username=orders",
+                        "zookeeper-password=hunter2"));
+
+        assertThat(succeeded(run("config show --group g --settings " + settings)))
                 .contains("leader: a");
-        assertThat(failed(run("status --address " + zooKeeper.connectString()))).contains("no node answers there");
+        assertThat(failed(run("status --address 127.0.0.1:" + port))).contains("Use the port at which the nodes");
     }
 
     @Test
@@ -169,8 +257,8 @@ class AddressTest {
                 example("# ~/.ha-admin.conf").stream()
                         .map(line -> line.replaceFirst("^address=.*", "address=" + address(node)))
                         .toList());
-        List<String> line = new ArrayList<>(
-                List.of("drain", "--resume", node.id().value()));
+        List<String> line =
+                new ArrayList<>(List.of("drain", "--resume", node.id().value()));
         line.addAll(List.of(options));
         return Ran.with(Map.of("HOME", directory.toString()), "", line.toArray(String[]::new));
     }
