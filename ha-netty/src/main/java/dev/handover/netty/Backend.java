@@ -18,20 +18,21 @@ import java.util.concurrent.ThreadFactory;
 /** The ways to access the kernel: Linux epoll through JNI, or the JDK's selectors. */
 enum Backend {
     /** Linux only. */
-    EPOLL(EpollSocketChannel.class, EpollServerSocketChannel.class),
+    EPOLL,
     /** All systems. */
-    NIO(NioSocketChannel.class, NioServerSocketChannel.class);
-
-    final Class<? extends Channel> socket;
-    final Class<? extends ServerChannel> listener;
-
-    Backend(Class<? extends Channel> socket, Class<? extends ServerChannel> listener) {
-        this.socket = socket;
-        this.listener = listener;
-    }
+    NIO;
 
     static Backend best() {
         return Epoll.isAvailable() ? EPOLL : NIO;
+    }
+
+    /** Creates a socket without reflection, for which the JDK would generate a class in the middle of a later dial. */
+    Channel newSocket() {
+        return this == EPOLL ? new EpollSocketChannel() : new NioSocketChannel();
+    }
+
+    ServerChannel newListener() {
+        return this == EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
     }
 
     /** Returns an event loop on the one thread that the factory creates. */

@@ -230,7 +230,7 @@ public final class NettyTransport implements Transport, Expiring {
     private Bootstrap dialer(Backend backend, EventLoop loop) {
         return new Bootstrap()
                 .group(loop)
-                .channel(backend.socket)
+                .channelFactory(backend::newSocket)
                 .disableResolver()
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
                         options.handshakeTimeout().toMillis())
@@ -243,7 +243,7 @@ public final class NettyTransport implements Transport, Expiring {
     private ServerBootstrap acceptor(NodeId self, Backend backend, EventLoop loop, Hub hub) {
         return new ServerBootstrap()
                 .group(loop, loop)
-                .channel(backend.listener)
+                .channelFactory(backend::newListener)
                 .handler(new AcceptGuard("the transport of " + self))
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true) // the last process may have left connections in TIME_WAIT

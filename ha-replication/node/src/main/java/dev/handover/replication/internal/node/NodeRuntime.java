@@ -186,6 +186,7 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
     }
 
     /** Returns a future that completes when work that no caller waits for may begin; see {@link StartPhase}. */
+    @Override
     public CompletableFuture<?> started() {
         return startPhase.over();
     }

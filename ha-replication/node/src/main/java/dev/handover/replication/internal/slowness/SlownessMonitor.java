@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +49,9 @@ public final class SlownessMonitor implements NodeLoop.Observer {
 
         /** Returns false while a person has stopped automatic actions. */
         boolean allowsAutomaticTransfers();
+
+        /** Returns a future that completes when the node's start is over. */
+        CompletableFuture<?> started();
     }
 
     /** A member of the event loop that has a {@link Group}. */
@@ -186,7 +190,7 @@ public final class SlownessMonitor implements NodeLoop.Observer {
 
     /** Updates the score, and returns whether the node has become slow or well. */
     private boolean judge(SyncTimes.Period syncs, long pausedNanos) {
-        if (pausedNanos > 0) {
+        if (pausedNanos > 0 && node.started().isDone()) { // every start has pauses
             collector.begin();
         }
         boolean snapshots = node.snapshotThread().hasWorkedSince(lookedNanos)
