@@ -36,6 +36,20 @@ class TakeOverPathTest {
             "dev.handover.replication.internal.requests.PendingAnswers",
                     List.of("forwarded", "take", "refuse", "answer", "originOf", "flush"));
 
+    /** In the voters, and when a new leader answers its first command. */
+    private static final Map<String, List<String>> FIRST_TIMES = Map.of(
+            "dev.handover.replication.voters.Switchboard", List.of("left"),
+            "dev.handover.replication.voters.VoterMembers", List.of("disconnected"),
+            "dev.handover.replication.register.internal.RegisterGroups", List.of("compareAndSet"),
+            "dev.handover.replication.protocol.Beats", List.of("wakes"),
+            "dev.handover.replication.internal.replica.ApplierFeedback", List.of("applied"),
+            "dev.handover.replication.internal.requests.Requests", List.of("answered"));
+
+    @Test
+    void shouldHaveNoLambdaInWhatOnlyAFailoverMayRun() {
+        HouseRules.checkLinksNothing(HouseRules.productionClasses(), FIRST_TIMES);
+    }
+
     @Test
     void shouldHaveNoLambdaInIt() {
         HouseRules.checkLinksNothing(HouseRules.productionClasses(), PATH);

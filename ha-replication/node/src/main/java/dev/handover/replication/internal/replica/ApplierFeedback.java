@@ -31,7 +31,15 @@ final class ApplierFeedback implements GroupApplier.Owner {
     public void applied(long index, long bytes, GroupApplier.Answers answers) {
         if (steps.applied(index, bytes, !answers.isEmpty())) {
             // The applier helps the event loop when it has nothing more to apply.
-            loop.postQuietly(new Worker.RunnableTask(() -> replica.driver().applied(answers)));
+            loop.postQuietly(new Worker.RunnableTask(new Applied(replica, answers)));
+        }
+    }
+
+    /** A class instead of a lambda, because linking a lambda would delay a failover. */
+    record Applied(Replica replica, GroupApplier.Answers answers) implements Runnable {
+        @Override
+        public void run() {
+            replica.driver().applied(answers);
         }
     }
 

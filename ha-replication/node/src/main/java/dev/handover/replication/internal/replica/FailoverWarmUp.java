@@ -14,6 +14,7 @@ import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.calls.Origin;
 import dev.handover.replication.internal.calls.PayloadHolds;
 import dev.handover.replication.internal.requests.PendingAnswers;
+import dev.handover.replication.internal.state.GroupApplier;
 import dev.handover.replication.internal.state.NoStateMachine;
 import dev.handover.replication.internal.transfer.SnapshotExchange;
 import dev.handover.replication.protocol.Beats;
@@ -56,6 +57,8 @@ public final class FailoverWarmUp {
                 PayloadHolds.Run.class,
                 PayloadHolds.Copied.class,
                 Origin.Forwarded.class,
+                ApplierFeedback.Applied.class,
+                GroupApplier.Ended.class,
                 NoStateMachine.class,
                 RefusedEpoch.class,
                 FollowerStatus.class,

@@ -171,8 +171,12 @@ public final class Requests {
 
     /** Notes that the applier has answered these callers, on the node where their command was applied. */
     public void answered(GroupApplier.Answers answers) {
-        answers.given().forEach(commands::answered);
-        answers.others().forEach(this::endedHere);
+        for (Submission given : answers.given()) { // no lambdas, because a new leader does this for the first time
+            commands.answered(given);
+        }
+        for (GroupApplier.Ended other : answers.others()) {
+            endedHere(other);
+        }
     }
 
     private void endedHere(GroupApplier.Ended end) {
