@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.ProjectFiles;
 import dev.handover.Tier;
 import dev.handover.harness.Program;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -26,35 +25,14 @@ class BenchmarksJarIT {
 
     @Test
     @Tag(Tier.LONG)
-    void shouldRunAClusterAndKillItsLeader(@TempDir Path directory) throws Exception {
-        Files.writeString(directory.resolve("performance-notes.md"), "## Found\n\nby people\n");
-        String output = java(
-                directory,
-                "cluster",
-                "--systems",
-                "handover",
-                "--windows",
-                "8",
-                "--warm",
-                "1",
-                "--seconds",
-                "1",
-                "--take-overs",
-                "1",
-                "--docs",
-                ".");
+    void shouldLetClustersTakeTurnsAndKillTheirLeaders(@TempDir Path directory) throws Exception {
+        String options = "cluster --systems handover,aeron --windows 8 --warm 1 --rounds 2 --slice 200 --kills 1";
 
-        assertThat(output).containsPattern("handover +3 +8 +256 .* 0\\R").contains("lost 0, doubled 0");
-        assertThat(directory.resolve("target/cluster.json"))
-                .content()
-                .contains("\"take_overs\":[\n  {\"system\":\"handover\",\"rounds\":1");
-        assertThat(directory.resolve("performance.md"))
-                .content()
-                .contains("| Handover | 3 | 8 | 256 |", "latency.svg", "\n\n## Found\n\nby people\n");
-        assertThat(directory.resolve("latency.svg"))
-                .content()
-                .startsWith("<svg")
-                .endsWith("</svg>\n");
+        assertThat(java(directory, options.split(" ", -1)))
+                .contains("## Handover: ratios of calls/s", "| 8 in flight, 256 B | Aeron Cluster |")
+                .containsPattern("\\| 8 in flight, 256 B \\| [0-9.]+ \\([0-9.]+")
+                .containsPattern("(?s)Gap after .*\n\\| Handover \\| [0-9].*\n\\| Aeron Cluster \\| [0-9]");
+        assertThat(directory.resolve("target/cluster")).isEmptyDirectory();
     }
 
     @Test
@@ -85,7 +63,7 @@ class BenchmarksJarIT {
         return Program.of(Program.JAVA, "-Djmh.ignoreLock=true", "-jar", JAR)
                 .with(arguments)
                 .in(directory)
-                .limit(Duration.ofMinutes(2))
+                .limit(Duration.ofMinutes(4))
                 .succeed();
     }
 }

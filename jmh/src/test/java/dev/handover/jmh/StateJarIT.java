@@ -46,6 +46,7 @@ class StateJarIT {
         return Program.of(Program.JAVA, "-XX:TieredStopAtLevel=1", "-jar", BenchmarksJarIT.JAR, "state")
                 .with("--threads 2 --warm 0 --rounds 1 --slice 200 --idle 1 --kills 1".split(" "))
                 .with("--jvm", String.join(" ", Program.SHORT_LIVED))
+                .with("--setting", "failureTimeout=PT5S") // on a busy machine, too, all replicas stay in sync
                 .with(options.split(" "))
                 .in(directory)
                 .limit(Duration.ofMinutes(5))

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
@@ -35,6 +36,10 @@ import org.jspecify.annotations.Nullable;
 /** Aeron Cluster. */
 final class AeronContender implements Contender {
     private static final int SLOT_BYTES = Integer.BYTES;
+    /** Far below Aeron's shortest interval that matters, the heartbeat of 200 ms. */
+    private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private volatile boolean resting;
 
     @Override
     public String name() {
@@ -55,7 +60,7 @@ final class AeronContender implements Contender {
     public List<String> settings() {
         return List.of(
                 "fileSyncLevel 1 for archive, catalogue and consensus module (the default, 0, forces nothing)",
-                "media driver and archive SHARED threads, back-off idle strategies (busy spinning starves seven processes on two cores), UDP on loopback, all time-outs at their defaults",
+                "media driver and archive SHARED threads, back-off idle strategies (busy spinning starves seven processes on two cores) that sleep for 20 ms during the turns of other systems, the drivers' buffers in /dev/shm, UDP on loopback, all time-outs at their defaults",
                 "client: AeronCluster, its media driver in the client's process");
     }
 
@@ -68,8 +73,41 @@ final class AeronContender implements Contender {
                 "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED");
     }
 
-    private static IdleStrategy idle() {
-        return new BackoffIdleStrategy(10, 20, 1_000, 100_000);
+    @Override
+    public void rest(boolean resting) {
+        this.resting = resting;
+    }
+
+    private IdleStrategy idle() {
+        return new RestingIdleStrategy();
+    }
+
+    /** Backs off to pauses of 100 µs in Aeron's own turn. In the turns of others, those would take most of a core. */
+    private final class RestingIdleStrategy implements IdleStrategy {
+        private final IdleStrategy backoff = new BackoffIdleStrategy(10, 20, 1_000, 100_000);
+
+        @Override
+        public void idle(int workCount) {
+            if (workCount > 0) {
+                reset();
+            } else {
+                idle();
+            }
+        }
+
+        @Override
+        public void idle() {
+            if (resting) {
+                LockSupport.parkNanos(REST_NANOS);
+            } else {
+                backoff.idle();
+            }
+        }
+
+        @Override
+        public void reset() {
+            backoff.reset();
+        }
     }
 
     private static String endpoint(Layout layout, int replica, int number) {
@@ -144,7 +182,7 @@ final class AeronContender implements Contender {
     public Server serve(Layout layout, int self) {
         Ledger ledger = new Ledger();
         Service service = new Service(ledger);
-        String driver = layout.data(self).resolve("driver").toString();
+        String driver = layout.sharedMemory().resolve("replica-" + self).toString();
         AeronArchive.Context archive = new AeronArchive.Context()
                 .aeronDirectoryName(driver)
                 .controlRequestChannel("aeron:ipc?term-length=64k")
@@ -164,7 +202,7 @@ final class AeronContender implements Contender {
                         .replicationChannel("aeron:udp?endpoint=" + Layout.HOST + ":0")
                         .recordingEventsEnabled(false)
                         .threadingMode(ArchiveThreadingMode.SHARED)
-                        .idleStrategySupplier(AeronContender::idle)
+                        .idleStrategySupplier(this::idle)
                         .fileSyncLevel(1)
                         .catalogFileSyncLevel(1),
                 new ConsensusModule.Context()
@@ -174,14 +212,14 @@ final class AeronContender implements Contender {
                         .clusterDir(layout.data(self).resolve("cluster").toFile())
                         .ingressChannel("aeron:udp")
                         .replicationChannel("aeron:udp?endpoint=" + Layout.HOST + ":0")
-                        .idleStrategySupplier(AeronContender::idle)
+                        .idleStrategySupplier(this::idle)
                         .fileSyncLevel(1)
                         .archiveContext(archive.clone()));
         ClusteredServiceContainer.launch(new ClusteredServiceContainer.Context()
                 .aeronDirectoryName(driver)
                 .archiveContext(archive.clone())
                 .clusterDir(layout.data(self).resolve("cluster").toFile())
-                .idleStrategySupplier(AeronContender::idle)
+                .idleStrategySupplier(this::idle)
                 .clusteredService(service));
         return new Server(() -> service.role.get() == Cluster.Role.LEADER, ledger);
     }
@@ -194,7 +232,7 @@ final class AeronContender implements Contender {
     }
 
     /** A client whose single thread sends and polls, as the library requires. */
-    private static final class AeronClient implements Client, EgressListener {
+    private final class AeronClient implements Client, EgressListener {
         private record Command(int slot, byte[] payload) {}
 
         private final Layout layout;
@@ -219,7 +257,8 @@ final class AeronContender implements Contender {
         }
 
         private void run() {
-            try (MediaDriver driver = MediaDriver.launchEmbedded(new MediaDriver.Context()
+            try (MediaDriver driver = MediaDriver.launch(new MediaDriver.Context()
+                    .aeronDirectoryName(layout.sharedMemory().resolve("client").toString())
                     .threadingMode(ThreadingMode.SHARED)
                     .sharedIdleStrategy(idle())
                     .dirDeleteOnStart(true)

@@ -2,6 +2,7 @@ package dev.handover.jmh.cluster;
 
 import com.sun.management.ThreadMXBean;
 import dev.handover.jmh.process.Spawned;
+import dev.handover.jmh.turns.Histograms;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -10,10 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
-import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.HdrHistogram.Histogram;
 
 /**
  * A replica or a client in its own process. It reads commands as lines from its standard input, and answers with lines
@@ -35,6 +34,7 @@ final class Child {
                     say(server.leads() + " " + allocated(threads) + " "
                             + server.ledger().applied() + " "
                             + server.copies().get().text());
+                case "rest" -> rest(contender, words[1]);
                 case "audit" -> {
                     BitSet acknowledged = BitSet.valueOf(Files.readAllBytes(Path.of(words[1])));
                     say(server.ledger().missing(acknowledged) + " "
@@ -62,14 +62,12 @@ final class Child {
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 String[] words = line.split(" ");
                 switch (words[0]) {
-                    case "run" ->
-                        run(
-                                client,
-                                Integer.parseInt(words[1]),
-                                Integer.parseInt(words[2]),
-                                Integer.parseInt(words[3]),
-                                Integer.parseInt(words[4]),
-                                Integer.parseInt(words[5]));
+                    case "rest" -> rest(contender, words[1]);
+                    case "run" -> {
+                        Work work = new Work(
+                                Integer.parseInt(words[1]), Integer.parseInt(words[2]), Integer.parseInt(words[3]));
+                        run(client, work, Integer.parseInt(words[4]));
+                    }
                     case "write" -> write(client, in, Path.of(words[1]), Long.parseLong(words[2]));
                     default -> throw new IllegalArgumentException("unknown command " + line);
                 }
@@ -78,26 +76,19 @@ final class Child {
         Runtime.getRuntime().halt(0);
     }
 
-    private static void run(
-            Contender.Client client, int window, int bytes, int readPercent, int warmSeconds, int seconds)
-            throws InterruptedException {
-        ClosedLoop loop = new ClosedLoop(client, window, bytes, readPercent);
+    private static void rest(Contender contender, String resting) {
+        contender.rest(Boolean.parseBoolean(resting));
+        say(resting);
+    }
+
+    private static void run(Contender.Client client, Work work, int millis) throws InterruptedException {
+        ClosedLoop loop = new ClosedLoop(client, work.window(), work.bytes(), work.reads());
         loop.start();
-        loop.measure(TimeUnit.SECONDS.toNanos(warmSeconds));
-        say("measuring");
-        ClosedLoop.Result result = loop.measure(TimeUnit.SECONDS.toNanos(seconds));
-        Histogram latencies = result.latencies();
-        say(String.format(
-                Locale.ROOT,
-                "%d %.1f %.1f %.1f %.1f %.1f %d",
-                latencies.getTotalCount(),
-                result.perSecond(),
-                latencies.getValueAtPercentile(50) / 1e3,
-                latencies.getValueAtPercentile(99) / 1e3,
-                latencies.getValueAtPercentile(99.9) / 1e3,
-                latencies.getMaxValue() / 1e3,
-                result.errors()));
-        say(loop.stop() ? "idle" : "stuck");
+        loop.rampUp();
+        ClosedLoop.Result result = loop.measure(TimeUnit.MILLISECONDS.toNanos(millis));
+        boolean idle = loop.stop();
+        say(idle + " " + loop.errors() + " " + loop.answers() + " " + result.perSecond() + " "
+                + Histograms.encode(result.latencies()));
     }
 
     /**
@@ -114,7 +105,7 @@ final class Child {
         in.readLine(); // the parent ends the round with this line
         sequence.end();
         Files.write(file, sequence.acknowledged.toByteArray());
-        say(sequence.longestGapNanos + " " + sequence.acknowledged.cardinality());
+        say(Long.toString(sequence.longestGapNanos));
     }
 
     private static final class Sequence implements Contender.Replies {

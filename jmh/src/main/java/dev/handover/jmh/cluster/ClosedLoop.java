@@ -12,6 +12,8 @@ import org.HdrHistogram.Recorder;
 final class ClosedLoop implements Contender.Replies {
     private static final long HIGHEST_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final int DIGITS = 3;
+    private static final long RAMP_STEP_MILLIS = 200;
+    private static final int MOST_RAMP_STEPS = 10;
 
     private final Contender.Client client;
     private final int window;
@@ -20,6 +22,7 @@ final class ClosedLoop implements Contender.Replies {
     private final long[] startedNanos;
     private final long[] turns;
     private final Recorder latencies = new Recorder(HIGHEST_NANOS, DIGITS);
+    private final AtomicLong answers = new AtomicLong();
     private final AtomicLong errors = new AtomicLong();
     private final AtomicInteger underWay = new AtomicInteger();
     private final CountDownLatch idle = new CountDownLatch(1);
@@ -54,6 +57,16 @@ final class ClosedLoop implements Contender.Replies {
         }
     }
 
+    /**
+     * Waits until a whole window has been answered, but for 2 s at most. A system whose latency is long would otherwise
+     * lose a part of its slice.
+     */
+    void rampUp() throws InterruptedException {
+        for (int step = 0; step == 0 || (step < MOST_RAMP_STEPS && answers.get() < window); step++) {
+            Thread.sleep(RAMP_STEP_MILLIS);
+        }
+    }
+
     /** Measures for the given time. */
     Result measure(long nanos) {
         latencies.reset();
@@ -65,6 +78,11 @@ final class ClosedLoop implements Contender.Replies {
         }
         Histogram histogram = latencies.getIntervalHistogram();
         return new Result(histogram, System.nanoTime() - begin, errors.get() - errorsBefore);
+    }
+
+    /** Returns the number of commands that have succeeded since the start. */
+    long answers() {
+        return answers.get();
     }
 
     /** Returns the number of commands that have failed since the start. */
@@ -90,6 +108,7 @@ final class ClosedLoop implements Contender.Replies {
     @Override
     public void reply(int slot, boolean ok) {
         if (ok) {
+            answers.incrementAndGet();
             latencies.recordValue(Math.min(HIGHEST_NANOS, System.nanoTime() - startedNanos[slot]));
         } else {
             errors.incrementAndGet();

@@ -33,6 +33,21 @@ interface Contender {
         return false;
     }
 
+    /** Returns whether the system stores what it acknowledges. Otherwise only its failover is measured. */
+    default boolean hasLog() {
+        return true;
+    }
+
+    default boolean needsZooKeeper() {
+        return false;
+    }
+
+    /**
+     * Is called in each replica and in the client before and after the turns of other systems. A system whose idle
+     * threads poll must leave the processors to the others while it rests.
+     */
+    default void rest(boolean resting) {}
+
     /** Prepares the benchmark in the benchmark's own process, before the first replica starts. */
     default void prepare(Layout layout) throws IOException, InterruptedException {}
 

@@ -4,13 +4,11 @@ import java.util.List;
 
 /** The systems that can be measured. */
 final class Contenders {
-    static final List<String> PEERS = List.of("handover", "aeron", "sofajraft", "jgroups-raft", "ratis");
-
     private static final List<Contender> ALL = List.of(
             new HandoverContender(HandoverContender.NAME),
             new HandoverContender(HandoverContender.TLS),
             new HandoverContender(HandoverContender.ARCHIVE),
-            new HandoverContender(HandoverContender.VOTERS),
+            new HandoverContender(HandoverContender.ZOOKEEPER),
             new AeronContender(),
             new JRaftContender(),
             new JGroupsContender(),

@@ -1,5 +1,6 @@
 package dev.handover.jmh.cluster;
 
+import dev.handover.jmh.process.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +53,7 @@ public final class FaultBenchmark {
                 throw new IOException("round " + round + " has lost " + audit.lost() + " writes and doubled "
                         + audit.doubled() + "; see " + directory);
             }
-            ClusterBenchmark.clear(directory);
+            Directories.delete(directory);
         }
         System.out.print(report);
     }

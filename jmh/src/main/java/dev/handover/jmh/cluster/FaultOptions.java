@@ -2,11 +2,12 @@ package dev.handover.jmh.cluster;
 
 import dev.handover.NodeId;
 import dev.handover.jmh.process.BuilderSettings;
+import dev.handover.jmh.process.CommandLine;
 import dev.handover.replication.HaNode;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The options of the command {@code faults}. */
 record FaultOptions(
@@ -37,68 +38,29 @@ record FaultOptions(
             """;
 
     static FaultOptions parse(List<String> arguments) {
-        List<Fault> faults = List.of(Fault.values());
-        int rounds = 20;
-        int writers = 1;
-        int faultMillis = 800;
-        int warm = 2;
-        int watch = 4;
-        List<String> jvm = Options.QUICK_COMPILER;
-        List<String> properties = new ArrayList<>();
-        List<String> settings = new ArrayList<>();
-        Path directory = Path.of("target", "faults");
-        for (int i = 0; i < arguments.size(); i += 2) {
-            String option = arguments.get(i);
-            if (i + 1 == arguments.size()) {
-                throw new IllegalArgumentException("option " + option + " is unknown or has no value; see --help");
-            }
-            String value = arguments.get(i + 1);
-            switch (option) {
-                case "--faults" ->
-                    faults = Arrays.stream(value.split(",", -1))
-                            .map(Fault::named)
-                            .distinct()
-                            .sorted()
-                            .toList();
-                case "--rounds" -> rounds = number(option, value, 1, 1000);
-                case "--writers" -> writers = number(option, value, 1, 64);
-                case "--fault-millis" -> faultMillis = number(option, value, 100, 10_000);
-                case "--warm" -> warm = number(option, value, 1, 60);
-                case "--watch" -> watch = number(option, value, 1, 60);
-                case "--property" -> properties.add("-D" + pair(option, value));
-                case "--setting" -> settings.add(pair(option, value));
-                case "--jvm" ->
-                    jvm = value.isBlank() ? List.of() : List.of(value.trim().split(" +"));
-                case "--directory" -> directory = Path.of(value);
-                default -> throw new IllegalArgumentException("option " + option + " is unknown; see --help");
-            }
-        }
-        BuilderSettings.apply(settings, HaNode.builder(NodeId.of("any"))); // only checks them
-        List<String> all = new ArrayList<>(jvm);
-        all.addAll(properties);
-        return new FaultOptions(
-                faults,
-                rounds,
-                writers,
-                faultMillis,
-                warm,
-                watch,
-                List.copyOf(all),
-                List.copyOf(settings),
-                directory.toAbsolutePath());
-    }
-
-    private static String pair(String option, String value) {
-        if (value.indexOf('=') < 1) {
-            throw new IllegalArgumentException(option + " '" + value + "' is not valid; write name=value");
-        }
-        return value;
-    }
-
-    private static int number(String option, String value, int least, int most) {
-        if (!value.matches("\\d{1,9}") || Integer.parseInt(value) < least || Integer.parseInt(value) > most) {
-            throw new IllegalArgumentException(option + " '" + value + "' is no number in " + least + ".." + most);
-        }
-        return Integer.parseInt(value);
+        CommandLine line = new CommandLine(arguments);
+        String faults = line.text("--faults", "");
+        FaultOptions options = new FaultOptions(
+                faults.isEmpty()
+                        ? List.of(Fault.values())
+                        : Arrays.stream(faults.split(",", -1))
+                                .map(Fault::named)
+                                .distinct()
+                                .sorted()
+                                .toList(),
+                line.number("--rounds", 20, 1, 1000),
+                line.number("--writers", 1, 1, 64),
+                line.number("--fault-millis", 800, 100, 10_000),
+                line.number("--warm", 2, 1, 60),
+                line.number("--watch", 4, 1, 60),
+                Stream.concat(
+                                line.words("--jvm", Options.QUICK_COMPILER).stream(),
+                                line.pairs("--property").stream().map(pair -> "-D" + pair))
+                        .toList(),
+                line.pairs("--setting"),
+                Path.of(line.text("--directory", "target/faults")).toAbsolutePath());
+        line.checkAllTaken();
+        BuilderSettings.apply(options.settings, HaNode.builder(NodeId.of("any"))); // only checks them
+        return options;
     }
 }

@@ -22,22 +22,18 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** This project: without options, with mutual TLS between the replicas, or with an archive on the same disk. */
+/** This project: with voters and the defaults, with mutual TLS, with an archive on the same disk, or with ZooKeeper. */
 final class HandoverContender implements Contender {
     static final String NAME = "handover";
     static final String TLS = "handover-tls";
     static final String ARCHIVE = "handover-archive";
-    static final String VOTERS = "handover-voters";
+    static final String ZOOKEEPER = "handover-zookeeper";
     private static final Duration WAIT = Duration.ofSeconds(60);
 
     private final String name;
     private final boolean tls;
     private final boolean archive;
     private final boolean voters;
-
-    HandoverContender() {
-        this(NAME);
-    }
 
     /**
      * Creates the system.
@@ -48,7 +44,7 @@ final class HandoverContender implements Contender {
         this.name = name;
         tls = name.equals(TLS);
         archive = name.equals(ARCHIVE);
-        voters = name.equals(VOTERS);
+        voters = !name.equals(ZOOKEEPER);
     }
 
     static String node(int replica) {
@@ -64,7 +60,7 @@ final class HandoverContender implements Contender {
     public String title() {
         return tls
                 ? "Handover with TLS"
-                : archive ? "Handover with an archive" : voters ? "Handover without ZooKeeper" : "Handover";
+                : archive ? "Handover with an archive" : voters ? "Handover" : "Handover with ZooKeeper";
     }
 
     @Override
@@ -77,7 +73,7 @@ final class HandoverContender implements Contender {
         return List.of(
                 (tls ? "TLS between the replicas (mutual, the JDK's, EC certificates), else " : "")
                         + (archive ? "an archive in a directory on the disk of the replicas, else " : "")
-                        + "defaults, with a snapshot after every 256 MiB of log; all replicas are in the in-sync set during each row, which is checked; each syncs every command, and of three or more a commit does not wait for the slowest",
+                        + "defaults, with a snapshot after every 256 MiB of log; all replicas are in the in-sync set during each slice, which is checked; each syncs every command, and of three or more a commit does not wait for the slowest",
                 "client: one frame for each command over TCP to the leader's process, which submits it to its replicated log",
                 voters
                         ? "the replicas are the voters"
@@ -87,6 +83,11 @@ final class HandoverContender implements Contender {
     @Override
     public boolean reads() {
         return true;
+    }
+
+    @Override
+    public boolean needsZooKeeper() {
+        return !voters;
     }
 
     @Override

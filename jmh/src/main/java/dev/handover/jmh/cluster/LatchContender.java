@@ -33,6 +33,16 @@ final class LatchContender implements Contender {
     }
 
     @Override
+    public boolean hasLog() {
+        return false;
+    }
+
+    @Override
+    public boolean needsZooKeeper() {
+        return true;
+    }
+
+    @Override
     public Server serve(Layout layout, int self) throws Exception {
         Ledger ledger = new Ledger();
         CuratorFramework curator = CuratorFrameworkFactory.newClient(layout.zooKeeper(), new RetryForever(100));

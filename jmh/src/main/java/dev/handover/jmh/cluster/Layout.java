@@ -1,14 +1,13 @@
 package dev.handover.jmh.cluster;
 
+import dev.handover.jmh.process.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 
 /**
  * The locations of the processes of one cluster.
@@ -18,30 +17,14 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 record Layout(Path directory, List<List<Integer>> ports, String zooKeeper) {
     static final int PORTS = 8;
-    static final String HOST = "127.0.0.1";
+    static final String HOST = Ports.HOST;
 
-    /** Chooses ports that are free now. They are below those that the kernel assigns to outgoing connections. */
+    /** Chooses ports that are free now. */
     static Layout choose(Path directory, int replicas, String zooKeeper) {
-        List<List<Integer>> ports = new ArrayList<>();
-        int next = ThreadLocalRandom.current().nextInt(12_000, 30_000);
-        for (int i = 0; i < replicas; i++) {
-            List<Integer> own = new ArrayList<>();
-            for (; own.size() < PORTS; next++) {
-                if (isFree(next)) {
-                    own.add(next);
-                }
-            }
-            ports.add(List.copyOf(own));
-        }
-        return new Layout(directory, List.copyOf(ports), zooKeeper);
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getByName(HOST))) {
-            return socket.isBound();
-        } catch (IOException e) {
-            return false; // in use, so the next port is tried
-        }
+        return new Layout(
+                directory,
+                Stream.generate(() -> Ports.choose(PORTS)).limit(replicas).toList(),
+                zooKeeper);
     }
 
     int replicas() {
@@ -55,6 +38,13 @@ record Layout(Path directory, List<List<Integer>> ports, String zooKeeper) {
     /** Returns the data directory of a replica. */
     Path data(int replica) {
         return directory.resolve("replica-" + replica);
+    }
+
+    /** Returns a directory for files that belong in memory. It is removed with the cluster. */
+    Path sharedMemory() {
+        return Path.of(
+                "/dev/shm",
+                "handover-benchmark-" + Integer.toHexString(directory.toString().hashCode()) + "-" + port(0, 0));
     }
 
     void save(Path file) throws IOException {

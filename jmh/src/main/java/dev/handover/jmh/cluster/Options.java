@@ -1,135 +1,79 @@
 package dev.handover.jmh.cluster;
 
+import dev.handover.jmh.process.CommandLine;
+import dev.handover.jmh.turns.Schedule;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 
-/** The options of the command line. */
+/** The options of the command {@code cluster}. */
 record Options(
-        List<String> systems,
-        List<Integer> windows,
-        List<Integer> sizes,
-        int warmSeconds,
-        int seconds,
-        List<Integer> replicas,
-        int reads,
-        int takeOvers,
-        List<String> takeOverJvm,
-        int growth,
-        int wide,
-        Path directory,
-        Path json,
-        String docs) {
+        List<Participant> participants,
+        List<Work> rows,
+        Schedule schedule,
+        int kills,
+        List<String> jvm,
+        List<String> killJvm,
+        Path directory) {
     /**
-     * JVM options for failovers. With the full JIT compiler, a process would still be compiling a few seconds after its
+     * JVM option for failovers. With the full JIT compiler, a process would still be compiling a few seconds after its
      * start, and again when it leads for the first time.
      */
-    static final List<String> QUICK_COMPILER = List.of("-XX:TieredStopAtLevel=1");
+    static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
 
     static final String USAGE =
             """
             Usage: java -jar benchmarks.jar cluster [OPTION...]
-            Whole clusters against each other, one after the other: replicas and a client in processes of their own, every answer durable.
+            Compares replicated logs. Replicas and clients are processes, every answer is durable, and the systems take
+            turns. The first system is divided by the others. The tables go to standard output, and each slice to
+            standard error.
 
-              --systems a,b      of handover, handover-tls, handover-archive, handover-voters, aeron, sofajraft, jgroups-raft, ratis, latch   (handover,aeron,sofajraft,jgroups-raft,ratis)
-              --windows n,m      commands under way at a time                                (1,64,1024)
-              --sizes n,m        bytes of a command                                          (256)
-              --seconds n        measured, for each row                                      (10)
-              --warm n           before that, unmeasured                                     (10)
-              --replicas n,m     of each cluster; peers need 3 or more                       (3)
-              --reads n          per cent of linearizable reads among the operations         (0)
-              --take-overs n     rounds of SIGKILL to the leader under a sequential writer   (0)
-              --take-over-jvm s  JVM options of all processes in those rounds, apart by spaces  (-XX:TieredStopAtLevel=1)
-              --growth n         also Handover alone with growing commands, windows and replicas: seconds a row,
-                                 17 rows; 0: not                                              (0)
-              --wide n           also 1 KiB commands, and linearizable reads (95 and 100 per cent) where there are any, at the windows above 1, and Handover with two replicas:
-                                 seconds a row, with as many before it unmeasured; 0: not     (0)
-              --directory d      for data and logs; emptied, also of each system when it is measured (target/cluster)
-              --json f           result file                                                 (target/cluster.json)
-              --docs d           also writes the figures into performance.md there, whose other text stays, and latency.svg;
-                                 performance-notes.md in it becomes a part of a new page
+              --systems a,b    of handover, aeron, sofajraft, jgroups-raft, ratis             (these)
+                               and handover-tls, handover-archive, handover-zookeeper, latch
+              --replicas n,m   each system runs once with each number; peers need 3 or more   (3)
+              --windows n,m    calls in flight                                                (1,64,1024)
+              --sizes n,m      bytes of a command                                             (256)
+              --reads n,m      percentages of linearizable reads among the calls              (0)
+              --warm n         seconds of warm-up for each system, spread over the rows       (18)
+              --rounds n       slices of each system in each row; 0 measures only the kills   (5)
+              --slice n        milliseconds of a slice                                        (1000)
+              --kills n        times that the leader of each system is killed                 (0)
+              --jvm s          further JVM options of all processes, separated by spaces
+              --kill-jvm s     further ones for the kills, which use new processes            (-XX:TieredStopAtLevel=1)
+              --directory d    for data and logs, which are kept if the run fails             (target/cluster)
             """;
 
     static Options parse(List<String> arguments) {
-        List<String> systems = Contenders.PEERS;
-        List<Integer> windows = List.of(1, 64, 1024);
-        List<Integer> sizes = List.of(256);
-        int warm = 10;
-        int seconds = 10;
-        List<Integer> replicas = List.of(3);
-        int reads = 0;
-        int takeOvers = 0;
-        List<String> takeOverJvm = QUICK_COMPILER;
-        int growth = 0;
-        int wide = 0;
-        Path directory = Path.of("target", "cluster");
-        Path json = Path.of("target", "cluster.json");
-        String docs = "";
-        for (int i = 0; i < arguments.size(); i += 2) {
-            String option = arguments.get(i);
-            if (i + 1 == arguments.size()) {
-                throw new IllegalArgumentException("option " + option + " is unknown or has no value; see --help");
-            }
-            String value = arguments.get(i + 1);
-            switch (option) {
-                case "--systems" -> systems = List.of(value.split(","));
-                case "--windows" -> windows = numbers(option, value, 1, 8192);
-                case "--sizes" -> sizes = numbers(option, value, 8, 1 << 20);
-                case "--seconds" -> seconds = number(option, value, 1, 3600);
-                case "--warm" -> warm = number(option, value, 0, 3600);
-                case "--replicas" -> replicas = numbers(option, value, 1, 7);
-                case "--reads" -> reads = number(option, value, 0, 100);
-                case "--take-overs" -> takeOvers = number(option, value, 0, 1000);
-                case "--take-over-jvm" ->
-                    takeOverJvm =
-                            value.isBlank() ? List.of() : List.of(value.trim().split(" +"));
-                case "--growth" -> growth = number(option, value, 0, 600);
-                case "--wide" -> wide = number(option, value, 0, 600);
-                case "--directory" -> directory = Path.of(value);
-                case "--json" -> json = Path.of(value);
-                case "--docs" -> docs = value;
-                default -> throw new IllegalArgumentException("option " + option + " is unknown; see --help");
-            }
-        }
-        systems.forEach(Contenders::named);
-        if (Set.copyOf(systems).size() < systems.size()) {
-            throw new IllegalArgumentException(
-                    "--systems " + String.join(",", systems) + " names one twice; run the command twice instead");
-        }
-        return new Options(
-                systems,
-                windows,
-                sizes,
-                warm,
-                seconds,
-                replicas,
-                reads,
-                takeOvers,
-                takeOverJvm,
-                growth,
-                wide,
-                directory.toAbsolutePath(),
-                json.toAbsolutePath(),
-                docs);
+        CommandLine line = new CommandLine(arguments);
+        Options options = new Options(
+                participants(line),
+                rows(line),
+                Schedule.parse(line, 18, 5),
+                line.number("--kills", 0, 0, 200),
+                line.words("--jvm", ""),
+                line.words("--kill-jvm", QUICK_COMPILER),
+                Path.of(line.text("--directory", "target/cluster")));
+        line.checkAllTaken();
+        return options;
     }
 
-    private static List<Integer> numbers(String option, String value, int least, int most) {
-        return Arrays.stream(value.split(","))
-                .map(part -> number(option, part, least, most))
-                .collect(Collectors.toUnmodifiableList());
+    private static List<Participant> participants(CommandLine line) {
+        List<Integer> replicas = line.numbers("--replicas", Integer.toString(Participant.USUAL_REPLICAS), 1, 7);
+        return line.list("--systems", "handover,aeron,sofajraft,jgroups-raft,ratis").stream()
+                .map(Contenders::named)
+                .flatMap(contender -> replicas.stream().map(count -> new Participant(contender, count)))
+                .toList();
     }
 
-    private static int number(String option, String value, int least, int most) {
-        try {
-            int number = Integer.parseInt(value.trim());
-            if (number >= least && number <= most) {
-                return number;
+    private static List<Work> rows(CommandLine line) {
+        List<Integer> windows = line.numbers("--windows", "1,64,1024", 1, 8192);
+        List<Integer> sizes = line.numbers("--sizes", "256", 8, 1 << 20);
+        List<Work> rows = new ArrayList<>();
+        for (int reads : line.numbers("--reads", "0", 0, 100)) {
+            for (int bytes : sizes) {
+                windows.forEach(window -> rows.add(new Work(window, bytes, reads)));
             }
-        } catch (NumberFormatException e) {
-            throw new IllegalArgumentException(option + " '" + value + "' is no number", e);
         }
-        throw new IllegalArgumentException(option + " " + value + " is not in " + least + ".." + most);
+        return List.copyOf(rows);
     }
 }

@@ -98,6 +98,7 @@ final class RatisContender implements Contender {
         Ledger ledger = new Ledger();
         RaftProperties properties = new RaftProperties();
         RaftServerConfigKeys.setStorageDir(properties, List.of(layout.data(self).toFile()));
+        GrpcConfigKeys.Server.setHost(properties, Layout.HOST);
         GrpcConfigKeys.Server.setPort(properties, layout.port(self, 0));
         RaftServerConfigKeys.Write.setElementLimit(properties, 16_384);
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);

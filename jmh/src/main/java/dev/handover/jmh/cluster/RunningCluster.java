@@ -1,37 +1,50 @@
 package dev.handover.jmh.cluster;
 
 import dev.handover.jmh.copies.Copies;
+import dev.handover.jmh.process.Directories;
+import dev.handover.jmh.process.ProcessStats;
 import dev.handover.jmh.process.Spawned;
+import dev.handover.jmh.turns.Entrant;
+import dev.handover.jmh.turns.Figure;
+import dev.handover.jmh.turns.Histograms;
+import dev.handover.jmh.turns.Report;
+import dev.handover.jmh.turns.Slice;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The running processes of one system. */
-final class RunningCluster implements AutoCloseable {
+final class RunningCluster implements Entrant<Work> {
     static final List<String> REPLICA_JVM = List.of("-Xmx1g", "-XX:+UseTransparentHugePages");
     private static final List<String> CLIENT_JVM = List.of("-Xmx512m", "-XX:+UseTransparentHugePages");
     private static final long START_SECONDS = 90;
-    private static final int WARM_WINDOW = 64;
-    private static final int WARM_BYTES = 256;
-    /** Duration of the load before each failover. */
-    static final int WARM_SECONDS = 5;
+    private static final Work LOAD_BEFORE_KILL = new Work(64, 256, 0);
+    /** Duration of the load before each kill, because the previous leader has only just restarted. */
+    static final int LOAD_BEFORE_KILL_MILLIS = 5000;
 
+    private final Participant participant;
     private final Contender contender;
     private final Layout layout;
     private final List<String> jvmOptions;
+    private final Report report;
     private final Path layoutFile;
-    private final List<Spawned> replicas = new ArrayList<>();
-    private @Nullable Spawned client;
+    private final List<Spawned> replicas = new CopyOnWriteArrayList<>();
+    private volatile @Nullable Spawned client;
+    private int kills;
 
     /** Starts the processes. The JVM options apply to all of them, in addition to those of all systems. */
-    RunningCluster(Contender contender, Layout layout, List<String> jvmOptions)
+    RunningCluster(Participant participant, Layout layout, List<String> jvmOptions, Report report)
             throws IOException, InterruptedException {
-        this.contender = contender;
+        this.participant = participant;
+        contender = participant.contender();
         this.layout = layout;
         this.jvmOptions = jvmOptions;
+        this.report = report;
         Files.createDirectories(layout.directory());
         layoutFile = layout.directory().resolve("layout.properties");
         layout.save(layoutFile);
@@ -49,6 +62,7 @@ final class RunningCluster implements AutoCloseable {
                     List.of("client", contender.name(), layoutFile.toString()),
                     layout.directory().resolve("client.log"));
             client().answer(START_SECONDS);
+            rest(true);
         } catch (IOException | InterruptedException | RuntimeException e) {
             close();
             throw e;
@@ -64,12 +78,13 @@ final class RunningCluster implements AutoCloseable {
 
     private List<String> options(List<String> common) {
         List<String> all = new ArrayList<>(common);
+        all.add(ProcessStats.KEEP_COMPILER_THREADS);
         all.addAll(contender.jvmOptions());
         all.addAll(jvmOptions);
         return all;
     }
 
-    Spawned client() {
+    private Spawned client() {
         Spawned running = client;
         if (running == null) {
             throw new IllegalStateException("no client was started");
@@ -78,7 +93,7 @@ final class RunningCluster implements AutoCloseable {
     }
 
     /** Returns the leader. Waits until there is one. */
-    int leader() throws IOException, InterruptedException {
+    private int leader() throws IOException, InterruptedException {
         long end = System.nanoTime() + START_SECONDS * 1_000_000_000L;
         while (System.nanoTime() < end) {
             for (int i = 0; i < replicas.size(); i++) {
@@ -92,64 +107,61 @@ final class RunningCluster implements AutoCloseable {
                 contender.name() + " has no leader after " + START_SECONDS + " s; see " + layout.directory());
     }
 
-    Row run(Options options, int window, int bytes) throws IOException, InterruptedException {
-        return run(window, bytes, options.reads(), options.warmSeconds(), options.seconds());
+    @Override
+    public String title() {
+        return participant.title();
     }
 
-    Row run(int window, int bytes, int reads, int warmSeconds, int seconds) throws IOException, InterruptedException {
+    private List<Spawned> children() {
+        return Stream.concat(replicas.stream(), Stream.ofNullable(client)).toList();
+    }
+
+    @Override
+    public List<ProcessStats> processes() {
+        return children().stream().map(Spawned::stats).toList();
+    }
+
+    @Override
+    public boolean supports(Work work) {
+        return work.reads() == 0 || contender.reads();
+    }
+
+    @Override
+    public Slice run(Work work, int millis) throws IOException, InterruptedException {
+        rest(false);
         int leader = awaitAllCopies();
-        begin(window, bytes, reads, warmSeconds, seconds);
-        Copies copies = copies(leader);
-        double serversBefore = serverCpu();
-        double clientBefore = client().cpuSeconds();
+        Copies before = copies(leader);
+        Slice slice = load(work, millis, leader);
+        Copies after = copies(leader);
+        rest(true);
+        before.check(after, layout.replicas());
+        return slice;
+    }
+
+    private Slice load(Work work, int millis, int leader) throws IOException, InterruptedException {
         long allocatedBefore = allocated(leader);
-        String[] words = client().answer(seconds + 30L).split(" ");
-        double servers = serverCpu() - serversBefore;
-        double cpu = client().cpuSeconds() - clientBefore;
-        long allocated = allocated(leader) - allocatedBefore;
-        Copies atTheEnd = copies(leader);
-        awaitIdle();
-        copies.check(atTheEnd, layout.replicas());
-        double operations = Math.max(1, Long.parseLong(words[0]));
-        return new Row(
-                contender.name(),
-                layout.replicas(),
-                window,
-                bytes,
-                reads,
-                Double.parseDouble(words[1]),
-                Double.parseDouble(words[2]),
-                Double.parseDouble(words[3]),
-                Double.parseDouble(words[4]),
-                Double.parseDouble(words[5]),
-                allocated / operations,
-                servers * 1e6 / operations,
-                cpu * 1e6 / operations,
-                Long.parseLong(words[6]));
+        client().say("run " + work.window() + " " + work.bytes() + " " + work.reads() + " " + millis);
+        String[] words = client().answer(millis / 1000 + START_SECONDS).split(" ");
+        if (!Boolean.parseBoolean(words[0])) {
+            throw new IOException(title() + " has left commands unanswered for 20 s; see " + layout.directory());
+        }
+        if (Long.parseLong(words[1]) > 0) {
+            report.fail(words[1] + " calls of " + title() + " failed in the row '" + work + "'");
+        }
+        long calls = Long.parseLong(words[2]);
+        return new Slice(calls)
+                .with(Figure.PER_SECOND, Double.parseDouble(words[3]))
+                .withLatencies(Histograms.decode(words[4]))
+                .with(Figure.ALLOCATED, (allocated(leader) - allocatedBefore) / (double) calls);
     }
 
-    /** Starts a run. Returns when its warm-up is over. */
-    private void begin(int window, int bytes, int reads, int warmSeconds, int seconds)
-            throws IOException, InterruptedException {
-        client().say("run " + window + " " + bytes + " " + reads + " " + warmSeconds + " " + seconds);
-        client().answer(warmSeconds + 30L);
-    }
-
-    private void awaitIdle() throws IOException, InterruptedException {
-        if (!client().answer(60).equals("idle")) {
-            throw new IOException(contender.name() + " has left commands unanswered for 20 s");
+    private void rest(boolean resting) throws IOException, InterruptedException {
+        for (Spawned child : children()) {
+            child.ask("rest " + resting);
         }
     }
 
-    private double serverCpu() throws IOException {
-        double sum = 0;
-        for (Spawned replica : replicas) {
-            sum += replica.cpuSeconds();
-        }
-        return sum;
-    }
-
-    /** Waits until all replicas are in sync. Some may have been removed under the load of the previous row. */
+    /** Waits until all replicas are in sync. Some may have been removed under the load of the previous slice. */
     private int awaitAllCopies() throws IOException, InterruptedException {
         long end = System.nanoTime() + START_SECONDS * 1_000_000_000L;
         int leader = leader();
@@ -173,24 +185,18 @@ final class RunningCluster implements AutoCloseable {
         return Long.parseLong(replicas.get(replica).ask("stats").split(" ")[1]);
     }
 
-    /**
-     * The result of killing the leader while a client writes sequentially.
-     *
-     * @param gapMillis longest time between two answers that began in the 300 ms before the kill or the second after it
-     * @param lost number of acknowledged writes that the new leader has not applied; -1 for a system that stores
-     *     nothing
-     */
-    record TakeOver(double gapMillis, long acknowledged, long lost, long doubled) {}
-
-    TakeOver takeOver(int round, boolean keeps) throws IOException, InterruptedException {
-        begin(WARM_WINDOW, WARM_BYTES, 0, 0, WARM_SECONDS); // the previous leader has only just restarted
-        client().answer(WARM_SECONDS + 30L);
-        awaitIdle();
+    /** Kills the leader while the client writes sequentially, checks the writes, and starts the replica again. */
+    @Override
+    public Slice failover() throws IOException, InterruptedException {
+        rest(false);
+        load(LOAD_BEFORE_KILL, LOAD_BEFORE_KILL_MILLIS, leader());
         awaitAllCopies();
-        Path file = layout.directory().resolve("acknowledged-" + round);
-        client().say("write " + file + " " + round * 10_000_000L);
+        kills++;
+        Path file = layout.directory().resolve("acknowledged-" + kills);
+        client().say("write " + file + " " + kills * 10_000_000L);
         client().answer(90);
         int leader = leader();
+        long residentMiB = replicas.get(leader).stats().residentMiB();
         client().say("kill");
         Thread.sleep(300); // includes some undisturbed writes
         replicas.get(leader).kill();
@@ -201,22 +207,28 @@ final class RunningCluster implements AutoCloseable {
             Thread.sleep(50);
         }
         client().say("enough");
-        String[] words = client().answer(120).split(" ");
-        String[] audit = keeps ? replicas.get(next).ask("audit " + file).split(" ") : new String[] {"-1", "-1"};
+        long gapNanos = Long.parseLong(client().answer(120));
+        if (contender.hasLog()) {
+            audit(replicas.get(next), file);
+        }
         replicas.set(leader, spawn(leader));
         replicas.get(leader).answer(START_SECONDS);
-        return new TakeOver(
-                Long.parseLong(words[0]) / 1e6,
-                Long.parseLong(words[1]),
-                Long.parseLong(audit[0]),
-                Long.parseLong(audit[1]));
+        awaitAllCopies();
+        rest(true);
+        return new Slice(0).with(Figure.GAP, gapNanos / 1e6).with(Figure.RESIDENT, residentMiB);
+    }
+
+    private void audit(Spawned leader, Path acknowledged) throws IOException, InterruptedException {
+        String[] counts = leader.ask("audit " + acknowledged).split(" ");
+        if (!counts[0].equals("0") || !counts[1].equals("0")) {
+            report.fail("after kill " + kills + ", " + title() + " has lost " + counts[0]
+                    + " acknowledged writes and applied " + counts[1] + " twice");
+        }
     }
 
     @Override
     public void close() {
-        replicas.forEach(Spawned::close);
-        if (client != null) {
-            client.close();
-        }
+        children().forEach(Spawned::close);
+        Directories.delete(layout.sharedMemory());
     }
 }

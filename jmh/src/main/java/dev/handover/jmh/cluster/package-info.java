@@ -1,6 +1,6 @@
 /**
- * Compares whole clusters under the same durable workload. Each system in turn runs in three replica processes and a
- * client process, controlled by one parent.
+ * Compares replicated logs under the same durable workload. Each system runs in replica processes and a client process,
+ * and one parent lets the systems take turns.
  */
 @NullMarked
 package dev.handover.jmh.cluster;

@@ -6,7 +6,6 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +20,6 @@ public final class Spawned implements AutoCloseable {
     public static final String MARK = "@ ";
 
     private static final String GONE = "gone";
-    private static final long TICKS_PER_SECOND = 100; // USER_HZ, which is the same on every Linux
 
     private final Process process;
     private final Path log;
@@ -86,13 +84,6 @@ public final class Spawned implements AutoCloseable {
     public String ask(String line) throws IOException, InterruptedException {
         say(line);
         return answer(60);
-    }
-
-    /** Returns the processor time used so far, user and system, in seconds. */
-    public double cpuSeconds() throws IOException {
-        String stat = Files.readString(Path.of("/proc", String.valueOf(process.pid()), "stat"));
-        String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-        return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / (double) TICKS_PER_SECOND;
     }
 
     public ProcessStats stats() {

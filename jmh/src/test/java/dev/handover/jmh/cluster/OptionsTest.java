@@ -8,24 +8,31 @@ import org.junit.jupiter.api.Test;
 
 class OptionsTest {
     @Test
-    void shouldTakeWhatIsAskedForAndDefaultTheRest() {
-        Options options = Options.parse(List.of("--systems", "handover,aeron", "--windows", "1,64", "--seconds", "3"));
+    void shouldCombineSystemsWithReplicasAndWindowsWithReads() {
+        Options options = Options.parse(
+                List.of("--systems handover,aeron --replicas 3,5 --windows 1,64 --reads 0,95".split(" ")));
 
-        assertThat(options.systems()).containsExactly("handover", "aeron");
-        assertThat(options.windows()).containsExactly(1, 64);
-        assertThat(options.seconds()).isEqualTo(3);
-        assertThat(options.sizes()).containsExactly(256);
-        assertThat(options.replicas()).containsExactly(3);
-        assertThat(options.takeOverJvm()).containsExactly("-XX:TieredStopAtLevel=1");
+        assertThat(options.participants())
+                .extracting(Participant::title)
+                .containsExactly("Handover", "Handover (5)", "Aeron Cluster", "Aeron Cluster (5)");
+        assertThat(options.rows())
+                .containsExactly(
+                        new Work(1, 256, 0), new Work(64, 256, 0), new Work(1, 256, 95), new Work(64, 256, 95));
     }
 
     @Test
-    void shouldTakeOptionsForTheJvmsOfTakeOvers() {
-        Options options = Options.parse(List.of("--take-overs", "3", "--take-over-jvm", " -Xint  -Xmx64m "));
+    void shouldNeedNoZooKeeperByDefault() {
+        assertThat(Options.parse(List.of()).participants())
+                .hasSize(5)
+                .noneMatch(participant -> participant.contender().needsZooKeeper());
+    }
 
-        assertThat(options.takeOvers()).isEqualTo(3);
-        assertThat(options.takeOverJvm()).containsExactly("-Xint", "-Xmx64m");
-        assertThat(Options.parse(List.of("--take-over-jvm", "")).takeOverJvm()).isEmpty();
+    @Test
+    void shouldTakeOptionsForTheJvmsOfKills() {
+        assertThat(Options.parse(List.of()).killJvm()).containsExactly("-XX:TieredStopAtLevel=1");
+        assertThat(Options.parse(List.of("--kill-jvm", " -Xint  -Xmx64m ")).killJvm())
+                .containsExactly("-Xint", "-Xmx64m");
+        assertThat(Options.parse(List.of("--kill-jvm", "")).killJvm()).isEmpty();
     }
 
     @Test
@@ -35,9 +42,9 @@ class OptionsTest {
                 .hasMessageContaining("handover");
         assertThatThrownBy(() -> Options.parse(List.of("--systems", "handover,aeron,handover")))
                 .hasMessageContaining("handover,aeron,handover names one twice");
-        assertThatThrownBy(() -> Options.parse(List.of("--windows", "0"))).hasMessageContaining("--windows 0");
-        assertThatThrownBy(() -> Options.parse(List.of("--seconds", "ten"))).hasMessageContaining("'ten'");
+        assertThatThrownBy(() -> Options.parse(List.of("--windows", "0"))).hasMessageContaining("--windows '0'");
+        assertThatThrownBy(() -> Options.parse(List.of("--rounds", "ten"))).hasMessageContaining("'ten'");
         assertThatThrownBy(() -> Options.parse(List.of("--fast", "1"))).hasMessageContaining("--fast");
-        assertThatThrownBy(() -> Options.parse(List.of("--seconds"))).hasMessageContaining("--seconds");
+        assertThatThrownBy(() -> Options.parse(List.of("--rounds"))).hasMessageContaining("--rounds");
     }
 }
