@@ -8,12 +8,16 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.HdrHistogram.Histogram;
 
 /** The request threads of an instance. They live as long as the process, because they may own connections. */
 final class Callers {
+    /** A call with a key. */
+    interface KeyUse {
+        void accept(String key) throws InterruptedException;
+    }
+
     private final Store store;
     private final int self;
     private final ExecutorService threads;
@@ -25,9 +29,12 @@ final class Callers {
     }
 
     /** Uses each key once, on all threads. */
-    void forEachKey(Consumer<String> use) throws InterruptedException, ExecutionException {
+    void forEachKey(KeyUse use) throws InterruptedException, ExecutionException {
         all(Workload.KEYS.stream()
-                .map(key -> Executors.callable(() -> use.accept(key)))
+                .<Callable<String>>map(key -> () -> {
+                    use.accept(key);
+                    return key;
+                })
                 .toList());
     }
 

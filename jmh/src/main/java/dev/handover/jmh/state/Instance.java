@@ -83,7 +83,7 @@ final class Instance {
 
     private void obey(String[] words) throws IOException, InterruptedException, ExecutionException {
         switch (words[0]) {
-            case "fill" -> callers.forEachKey(key -> store.put(key, Workload.VALUE));
+            case "fill" -> callers.forEachKey(key -> GapWriter.putUntilDone(store, key));
             case "cache" -> callers.forEachKey(store::getLocal);
             case "grow" -> growTo(Integer.parseInt(words[1]));
             case "write" -> writer = GapWriter.start(store);
