@@ -69,8 +69,8 @@ class NewGroupTest {
             assertThatThrownBy(() -> log.awaitInSync(LONG).get(30, SECONDS))
                     .hasMessageContainingAll(
                             "no group orders, but the archive has its history: entries 0 to 9",
-                            "'ha-admin archive restore --store ",
-                            " --group orders --node a --to " + data.resolve("a") + " --zookeeper",
+                            "'ha-admin recover a=" + data.resolve("a") + " --zookeeper",
+                            " --archive ",
                             "'ha-admin group forget orders --zookeeper");
         }
         assertThat(zooKeeper.configuration(GROUP)).isEmpty();

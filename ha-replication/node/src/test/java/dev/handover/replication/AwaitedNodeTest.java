@@ -82,7 +82,7 @@ class AwaitedNodeTest {
                         .hasMessageContaining("Only node first has all data of group g")
                         .hasMessageContaining(": start node first with its data directory")
                         .hasMessageContaining("give it the node id first")
-                        .hasMessageContaining("ha-admin group forget g");
+                        .hasMessageContaining("--begin-empty");
             }
             Await.until("the log says so", () -> !lines.isEmpty());
         } finally {
@@ -102,8 +102,8 @@ class AwaitedNodeTest {
         Running b = cluster.start("b");
         assertThat(refusals(b)).allSatisfy(refusal -> assertThat(refusal)
                 .hasMessageContaining(": start node a with its data directory")
-                .hasMessageContaining("ha-admin force-recover ")
-                .hasMessageNotContaining("group forget"));
+                .hasMessageContaining("ha-admin recover b=")
+                .hasMessageNotContaining("--begin-empty"));
     }
 
     @Test

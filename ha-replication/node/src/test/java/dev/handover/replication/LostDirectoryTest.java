@@ -69,7 +69,7 @@ class LostDirectoryTest {
                     .hasMessageContaining("The only copy of group g is the one of node a")
                     .hasMessageContaining(directory.resolve("a/g") + " holds a new, empty log")
                     .hasMessageContaining("Start node a with the directory that has the data")
-                    .hasMessageContaining("ha-admin group forget g");
+                    .hasMessageContaining("--begin-empty");
             cluster.running.remove("a").node().close();
         }
         cluster.store.forget(GROUP); // the remedy
@@ -87,7 +87,7 @@ class LostDirectoryTest {
         Running wrong = cluster.start("a");
         Running b = cluster.start("b");
         assertThat(faultOf(wrong))
-                .contains("Start node a with the directory", "the one that 'ha-admin archive restore' wrote")
+                .contains("Start node a with the directory", "'ha-admin recover a=")
                 .contains("Only if no such directory is left", "gives up everything that the group has stored");
         String why = Await.value(
                 "b has seen a",
@@ -119,7 +119,7 @@ class LostDirectoryTest {
         for (Running one : all) {
             assertThat(faultOf(one))
                     .contains("All copies of group g that were in sync", "and restart this node")
-                    .contains("ha-admin group forget g");
+                    .contains("--begin-empty");
         }
     }
 

@@ -58,7 +58,7 @@ class LeaderlessTest {
         cluster.startInSync("old");
         stop("old");
         Running next = cluster.start("new");
-        assertThat(reason(next)).contains("start node old", "group forget g", "handover.store=database");
+        assertThat(reason(next)).contains("start node old", "--begin-empty", "handover.store=database");
 
         cluster.start("old");
         next.log().awaitInSync(LONG).get();
@@ -70,7 +70,7 @@ class LeaderlessTest {
         cluster.startInSync("a", "b");
         stop("b");
         stop("a");
-        assertThat(reason(cluster.start("b"))).contains("start node a", "force-recover");
+        assertThat(reason(cluster.start("b"))).contains("start node a", "ha-admin recover");
     }
 
     @Test

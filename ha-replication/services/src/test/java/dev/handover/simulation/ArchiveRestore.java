@@ -155,8 +155,8 @@ final class ArchiveRestore implements Procedure {
                 () -> site.running().size() == site.machines.size()
                         && site.running().stream()
                                 .flatMap(instance -> instance.statuses().stream())
-                                .allMatch(status ->
-                                        status.fault() != null && status.fault().contains("archive restore")));
+                                .allMatch(status -> status.fault() != null
+                                        && status.fault().contains("the archive has its history")));
         for (Machine machine : site.machines) {
             machine.stop();
             machine.mayFail = false;

@@ -8,6 +8,7 @@ import dev.handover.event.HaEvent;
 import dev.handover.replication.database.internal.DatabaseException;
 import dev.handover.replication.database.internal.Row;
 import dev.handover.replication.database.internal.StoreTable;
+import dev.handover.replication.recovery.internal.Succession;
 import dev.handover.replication.register.Ballot;
 import dev.handover.replication.register.GroupRecord;
 import dev.handover.replication.register.Register;
@@ -82,8 +83,8 @@ final class Histories {
     }
 
     private void changed(GroupId group, Configuration before, Configuration now) {
-        if (before.lineage().equals(now.lineage())) {
-            return;
+        if (before.lineage().equals(now.lineage()) || Succession.replaces(now.lineage(), before.lineage())) {
+            return; // the latter is an operator's recovery
         }
         world.note("new history of " + group + ": " + now);
         world.counts.add("new history");

@@ -39,7 +39,12 @@ public final class Runs {
     private Runs() {}
 
     static Result run(long seed) {
-        World world = new World(seed);
+        return run(seed, null);
+    }
+
+    /** @param procedure null for the one that the seed chooses */
+    static Result run(long seed, Procedure procedure) {
+        World world = new World(seed, procedure);
         Throwable failure = null;
         try (world) {
             world.run();

@@ -64,6 +64,11 @@ final class World implements AutoCloseable {
     private boolean quiet;
 
     World(long seed) {
+        this(seed, null);
+    }
+
+    /** @param wanted null for the procedure that the seed chooses */
+    World(long seed, Procedure wanted) {
         simulator = new Simulator(seed);
         transcript = new Transcript(simulator);
         random = simulator.newRandom();
@@ -88,7 +93,7 @@ final class World implements AutoCloseable {
         if (ledger != null) {
             workloads.add(ledger);
         }
-        procedure = Procedures.draw(random, store);
+        procedure = wanted == null ? Procedures.draw(random, store) : wanted;
     }
 
     boolean hasDriftingClocks() {

@@ -22,6 +22,10 @@ public final class RebuildAdvice {
             + "; it is rebuilt from its peers. If none does, keep this directory: it may be the only"
             + " copy";
 
+    /** The remedy after a disaster, as the end of a sentence. A node adds the arguments of the command. */
+    public static final String RECOVER =
+            "stop all nodes, and run 'ha-admin recover' on each host, with the node and the directory of that host";
+
     private RebuildAdvice() {}
 
     /** Returns the advice for this replica, as far as the configuration is known. */
@@ -37,11 +41,12 @@ public final class RebuildAdvice {
                 .filter(node -> !node.equals(self.node()))
                 .toList();
         return others.isEmpty()
-                ? "Keep the data directory: no other replica is in sync, and an empty one would lose what it holds"
+                ? "Keep the data directory: no other replica is in sync, and an empty one would lose what it holds."
+                        + " Put the original directory back. If that is lost, " + RECOVER
                 : "When another node leads the group (ha-admin status), " + REPLACE_DIRECTORY
                         + "; it is rebuilt from its peers (in sync: " + others
                         + (configuration.commitsWithoutOne() ? "; the leader or two of them must run" : "")
                         + "). If none can lead although all were started, as after a rollback of all volumes, keep the"
-                        + " directory and see \"Restore a backup\" in docs/recovery.md";
+                        + " directory, " + RECOVER;
     }
 }

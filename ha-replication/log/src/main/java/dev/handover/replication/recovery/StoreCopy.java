@@ -13,6 +13,7 @@ import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.coordination.VersionedRecord;
 import dev.handover.internal.Environment;
 import dev.handover.replication.register.internal.GroupKind;
+import java.io.Flushable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,6 +79,16 @@ public final class StoreCopy {
      */
     public static Result run(ConfigurationStore from, ConfigurationStore to, Duration timeout)
             throws IOException, RecoveryRefusedException {
+        return run(from, to, timeout, () -> {});
+    }
+
+    /**
+     * Moves all groups to a store that keeps its changes in memory until it is flushed.
+     *
+     * @param target is flushed when the new store is complete, before the old one is marked
+     */
+    public static Result run(ConfigurationStore from, ConfigurationStore to, Duration timeout, Flushable target)
+            throws IOException, RecoveryRefusedException {
         StoreCopy copy = new StoreCopy(from, to, timeout);
         copy.checkNoneIsDisposable(from);
         copy.checkNoneIsDisposable(to);
@@ -89,7 +100,7 @@ public final class StoreCopy {
             return new Result(List.of(), 0);
         }
         copy.checkTarget();
-        return copy.carryOut();
+        return copy.carryOut(target);
     }
 
     private static String name(ConfigurationStore store) {
@@ -194,7 +205,7 @@ public final class StoreCopy {
         }
     }
 
-    private Result carryOut() throws IOException {
+    private Result carryOut(Flushable copied) throws IOException {
         begun = true;
         // Once a group is marked, the records are complete, and may be newer in the new store.
         int records = moved.isEmpty() ? copyRecords() : 0;
@@ -212,6 +223,7 @@ public final class StoreCopy {
                         environment, to, one.getKey(), one.getValue().version(), timeout);
             }
         }
+        copied.flush();
         for (Map.Entry<GroupId, VersionedConfiguration> one : present.entrySet()) {
             store(
                     from,

@@ -52,7 +52,7 @@ public final class VoterFile implements Closeable {
     /** Directory of the file in the data directory of its node. Names of groups cannot begin with an underscore. */
     static final String DIRECTORY = "_voter";
 
-    private static final String LOCK = "voter-lock";
+    static final String LOCK = "voter-lock";
     private static final int MAGIC = 0x4841766f;
     private static final Pattern NAME = Pattern.compile("registers-(\\d{1,18})");
     private static final int FRAME = 16;
@@ -145,8 +145,16 @@ public final class VoterFile implements Closeable {
      * @throws IOException in the cases of {@link #check}, or if the directory cannot be read or written
      */
     public static VoterFile open(Path directory, NodeId node) throws IOException {
-        long smallestHalf = Disk.isOfSystem(directory) ? SMALLEST_HALF_BYTES : SIMULATED_HALF_BYTES;
-        return open(Disk.REAL, directory, node, smallestHalf);
+        return open(Disk.REAL, directory, node, smallestHalf(directory));
+    }
+
+    private static long smallestHalf(Path directory) {
+        return Disk.isOfSystem(directory) ? SMALLEST_HALF_BYTES : SIMULATED_HALF_BYTES;
+    }
+
+    /** Writes a first file with this state. The caller keeps the lock. */
+    static void create(Path directory, NodeId node, ProcessLock lock, VoterState state) throws IOException {
+        new VoterFile(Disk.REAL, directory, node, smallestHalf(directory), lock, state, 1).file.close();
     }
 
     static VoterFile open(Disk disk, Path directory, NodeId node, long smallestHalf) throws IOException {
@@ -260,11 +268,11 @@ public final class VoterFile implements Closeable {
         }
     }
 
-    private static String name(long number) {
+    static String name(long number) {
         return "registers-" + number;
     }
 
-    private static List<Long> numbers(Path directory) throws IOException {
+    static List<Long> numbers(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(path -> NAME.matcher(path.getFileName().toString()))
                     .filter(Matcher::matches)
@@ -274,7 +282,7 @@ public final class VoterFile implements Closeable {
         }
     }
 
-    private static long newest(Path directory) throws IOException {
+    static long newest(Path directory) throws IOException {
         List<Long> numbers = numbers(directory);
         return numbers.isEmpty() ? 0 : numbers.get(numbers.size() - 1);
     }

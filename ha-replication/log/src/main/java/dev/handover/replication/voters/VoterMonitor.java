@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
@@ -29,6 +30,7 @@ final class VoterMonitor {
     private final NodeId self;
     private final List<NodeId> setting;
     private final Consumer<Runnable> thread;
+    private final UnaryOperator<String> withArguments;
     /** What the connected voters have said of themselves. */
     private final Map<NodeId, Here> heard = new TreeMap<>();
 
@@ -42,6 +44,17 @@ final class VoterMonitor {
     private long changedNanos;
 
     VoterMonitor(Environment environment, NodeId self, List<NodeId> setting, Consumer<Runnable> thread) {
+        this(environment, self, setting, thread, UnaryOperator.identity());
+    }
+
+    /** @param withArguments completes the commands in a reason */
+    VoterMonitor(
+            Environment environment,
+            NodeId self,
+            List<NodeId> setting,
+            Consumer<Runnable> thread,
+            UnaryOperator<String> withArguments) {
+        this.withArguments = withArguments;
         this.self = self;
         this.setting = setting;
         this.thread = thread;
@@ -137,7 +150,7 @@ final class VoterMonitor {
         for (NodeId voter : voters) {
             String reason = whyItIsMissing(voter);
             if (!reason.isEmpty()) {
-                missing.put(voter, reason);
+                missing.put(voter, withArguments.apply(reason));
             }
         }
         return new VoterStatus(voters, missing);

@@ -1,6 +1,7 @@
 package dev.handover.replication.voters;
 
 import dev.handover.NodeId;
+import dev.handover.replication.recovery.internal.RecoverLine;
 import dev.handover.replication.register.RegisterMessage.Here;
 import dev.handover.replication.register.VoterList;
 import java.util.List;
@@ -17,8 +18,6 @@ final class VoterReasons {
 
     static final String OTHER_CLUSTER = "belongs to a cluster that was founded separately. If the address is wrong,"
             + " correct the setting. Otherwise see \"Two clusters with one list\" in docs/voters.md";
-
-    private static final String LOST_FOR_GOOD = "\"Most voters are lost for good\" in docs/voters.md";
 
     private VoterReasons() {}
 
@@ -51,7 +50,7 @@ final class VoterReasons {
         if (list != null && lost(list, heard).size() > list.seats().size() - list.majority()) {
             return lost(list, heard).contains(voter)
                     ? "has lost its voter's file, and too few voters still have theirs to give it a vote again."
-                            + " Put its directory _voter back, or see " + LOST_FOR_GOOD
+                            + " Put its directory _voter back. If that is lost, " + RecoverLine.ADVICE
                     : "cannot vote, because " + lost(list, heard) + " have lost their files";
         }
         String wanted = String.join(",", setting.stream().map(NodeId::value).toList());
@@ -66,15 +65,16 @@ final class VoterReasons {
         }
         if (!orphans.isEmpty()) {
             return "has no voter's file. New voters are not founded, because the nodes " + orphans
-                    + " have the history of earlier ones: put the directories _voter back, or see " + LOST_FOR_GOOD
+                    + " have the history of earlier ones: put the directories _voter back. If they are lost, "
+                    + RecoverLine.ADVICE
                     + ". To begin without that history, stop these nodes, and then restart the voters";
         }
         return here.fresh()
                 ? FOUNDING
                 : "has data of groups, but no voter's file, or is connected with a node that has such data. New"
                         + " voters are not founded with it, because they know nothing of these groups: give it its"
-                        + " directory _voter back. To move from ZooKeeper, or after the loss of most voters, see"
-                        + " dev.handover.netty.Witness --new-store in docs/voters.md";
+                        + " directory _voter back. If that is lost, " + RecoverLine.ADVICE
+                        + ". To come from ZooKeeper or a database, use 'ha-admin store move'";
     }
 
     /** Returns the voters of the list whose nodes run with another file. */

@@ -15,6 +15,7 @@ import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.coordination.VoterStatus;
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.recovery.internal.RecoverLine;
 import dev.handover.replication.register.RegisterChange;
 import dev.handover.replication.register.RegisterCodec;
 import dev.handover.replication.register.VoterList;
@@ -93,7 +94,7 @@ public final class VoterStore implements ConfigurationStore, Environment.Holder 
         gate = board.gate();
         client = new RegisterClient(environment, self, board::send);
         members = new VoterMembers(environment, self, voters, board::send, client::run);
-        watch = new VoterMonitor(environment, self, voters, client::run);
+        watch = new VoterMonitor(environment, self, voters, client::run, reason -> withArguments(reason, directory));
         VoterClocks clocks = new VoterClocks(environment, watch::status, board::send, client::run);
         groups = new RegisterGroups(client, process);
         records = new RegisterRecords(client, clocks::now);
@@ -237,6 +238,13 @@ public final class VoterStore implements ConfigurationStore, Environment.Holder 
         } catch (IllegalArgumentException e) {
             LOG.warn("[{}] a message of node {} about the voters cannot be read: {}", self, from, e.getMessage());
         }
+    }
+
+    private String withArguments(String reason, @Nullable Path directory) {
+        Path data = directory == null ? null : directory.toAbsolutePath().getParent();
+        return data == null || !reason.contains(RecoverLine.ADVICE)
+                ? reason
+                : RecoverLine.complete(reason, self, data, adminOptions());
     }
 
     private void propose(VoterList next) {

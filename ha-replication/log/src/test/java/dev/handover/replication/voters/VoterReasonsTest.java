@@ -50,7 +50,7 @@ class VoterReasonsTest {
         assertThat(status.missing().get(A)).contains("[b, c] have lost their files");
         assertThat(List.of(B, C))
                 .allSatisfy(voter -> assertThat(status.missing().get(voter))
-                        .contains("has lost its voter's file", "Most voters are lost for good"));
+                        .contains("has lost its voter's file", "run 'ha-admin recover'"));
     }
 
     @Test

@@ -102,7 +102,8 @@ public final class VoterClient {
                             ? ""
                             : ". Compare the names and addresses in this list (--voters) with the present setting of"
                                     + " the nodes, and start the nodes. A voter whose application cannot run can be"
-                                    + " started as a witness with its directory, also an empty one (docs/voters.md)");
+                                    + " started as a witness with its directory (docs/voters.md). If most voters have"
+                                    + " lost their disks, use 'ha-admin recover'");
         }
 
         private VoterStatus status() {

@@ -2,6 +2,7 @@ package dev.handover.replication.internal.context;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.StoreDescription;
 import dev.handover.event.EventBus;
@@ -69,6 +70,8 @@ public interface NodeContext {
 
     /** Returns why there is no connection with that node, as the end of a message; empty if none was refused. */
     String refusalOf(@Nullable NodeId peer);
+
+    ConfigurationStore configurationStore();
 
     /** Returns how messages for operators name the configuration store. */
     StoreDescription store();

@@ -13,6 +13,7 @@ import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.disk.OpeningLog;
+import dev.handover.replication.internal.history.ReplacedHistory;
 import dev.handover.replication.internal.history.SiteStart;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.threads.Answer;
@@ -43,6 +44,7 @@ public final class NodeMembership {
     private final NodeId self;
     private final JoinedReplicas replicas;
     private final Path directory;
+    private final ReplacedHistory replaced;
     private final NodeRuntime.LogStores logStores;
     /** Held while the groups or the announcement change, which includes the opening of a log. */
     private final Mutex lock;
@@ -59,6 +61,12 @@ public final class NodeMembership {
         environment = node.environment();
         self = node.self();
         lock = new Mutex(environment);
+        replaced = new ReplacedHistory(self, directory, node.configurationStore());
+    }
+
+    /** Returns the part that gives up what a recovery has replaced. */
+    ReplacedHistory replaced() {
+        return replaced;
     }
 
     /** Announces this node, and begins to watch for the others. */
@@ -182,12 +190,15 @@ public final class NodeMembership {
         }
     }
 
-    /** Opens the log of a group, or a new one if its site has given way to the other one. */
+    /** Opens the log of a group, or a new one if a recovery or the other site has replaced its history. */
     private LogStore open(GroupId group, Path place) throws IOException {
         LogStore store =
                 logStores.open(place, group, self, new OpeningLog(environment, group, self, node.events()::publish));
         SiteStart siteStart = node.siteStart();
-        String left = siteStart == null ? null : siteStart.siteReturn().whyLeft(group, store.recovered(), place);
+        String left = replaced.whyLeft(group, store);
+        if (left == null && siteStart != null) {
+            left = siteStart.siteReturn().whyLeft(group, store.recovered(), place);
+        }
         if (left == null) {
             return store;
         }

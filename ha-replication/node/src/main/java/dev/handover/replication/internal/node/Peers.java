@@ -25,6 +25,7 @@ import dev.handover.replication.protocol.RebuildAdvice;
 import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Hello;
 import dev.handover.replication.transport.TransportListener;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -135,7 +136,7 @@ public final class Peers implements TransportListener {
 
     Peers(NodeRuntime node) {
         this.node = node;
-        incarnation = node.environment().randomUuid();
+        incarnation = node.membership().replaced().newIncarnation();
         desk = new AdminRequests(node);
         site = node.sitePeers();
         voters = new VoterLink(node.configurationStore(), node.self(), node.transport(), node::replicas);
@@ -287,7 +288,12 @@ public final class Peers implements TransportListener {
     }
 
     /** Starts this node's voter, and begins to connect to the others, through which all nodes are found. */
-    synchronized void start() {
+    void start() throws IOException {
+        node.membership().replaced().askVoters(node.transport());
+        startVoter();
+    }
+
+    private synchronized void startVoter() {
         voters.start();
         if (!voters.addresses().isEmpty() || site != null) {
             connect();

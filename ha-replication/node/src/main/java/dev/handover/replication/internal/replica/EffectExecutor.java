@@ -3,6 +3,7 @@ package dev.handover.replication.internal.replica;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.event.HaEvent;
+import dev.handover.replication.internal.context.RecoverAdvice;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.disk.DiskWriter;
 import dev.handover.replication.internal.disk.LogWrites;
@@ -147,7 +148,7 @@ public final class EffectExecutor {
             replica.publish(new HaEvent.Paced(
                     replica.environment().now(), replica.self().node(), replica.group(), paced.behind()));
         } else if (effect instanceof Effect.Faulted faulted) {
-            shutdown.faulted(faulted.reason());
+            shutdown.faulted(RecoverAdvice.complete(faulted.reason(), replica));
         } else if (effect instanceof Effect.Stopped stop) {
             shutdown.end(replica.closed(), stop.detail());
         }

@@ -2,7 +2,6 @@ package dev.handover.replication.internal.replica;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.coordination.ConfigurationStore;
 import dev.handover.replication.internal.context.NodeContext;
 import dev.handover.replication.internal.history.SitePeers;
 import dev.handover.replication.protocol.PreferredMoves;
@@ -19,8 +18,6 @@ public interface ReplicaHost extends NodeContext {
 
     /** Returns the maximal length of a payload in one message. */
     int maxMessageBytes();
-
-    ConfigurationStore configurationStore();
 
     /** Notes whether the configuration store has an older state of that group. */
     void storeRolledBack(GroupId group, boolean back);

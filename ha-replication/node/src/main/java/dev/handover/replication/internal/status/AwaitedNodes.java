@@ -7,6 +7,7 @@ import dev.handover.ReplicaId;
 import dev.handover.Role;
 import dev.handover.coordination.Member;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.context.RecoverAdvice;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.values.Standing;
 import java.util.List;
@@ -111,9 +112,8 @@ public final class AwaitedNodes {
                 + " wait for the slowest one, and this node cannot reach those of nodes " + missing
                 + ": check the network, or start "
                 + (none ? "two of them with their data directories" : "one of them with its data directory")
-                + ". Only if their data is lost for good, stop all nodes and run 'ha-admin force-recover' with the best"
-                + " copy, for example 'ha-admin force-recover " + replica.node().directoryOf(replica.group()) + " "
-                + replica.node().store().option() + "': the last writes may then be lost" + changingNames();
+                + ". Only if their data is lost for good, " + RecoverAdvice.of(replica)
+                + ". Name the lost nodes in --lost. The last writes may then be lost" + changingNames();
     }
 
     private String tooFewInSync(Configuration configuration) {
@@ -154,12 +154,9 @@ public final class AwaitedNodes {
                                 + " and that directory"
                         : "")
                 + ". Only if " + (one ? "that node's" : "their")
-                + " data is lost for good, stop this node and run 'ha-admin "
-                + (empty
-                        ? "group forget " + replica.group()
-                        : "force-recover " + replica.node().directoryOf(replica.group()))
-                + " " + replica.node().store().option() + "': the group continues "
-                + (empty ? "without data" : "with what this node has") + changingNames();
+                + " data is lost for good, " + RecoverAdvice.of(replica) + ". Name the lost nodes in --lost"
+                + (empty ? ". Without any copy or archive, --begin-empty lets the group continue without data" : "")
+                + changingNames();
     }
 
     /** Returns the remedy for a node that has nothing, because it may have replaced the others under a new name. */

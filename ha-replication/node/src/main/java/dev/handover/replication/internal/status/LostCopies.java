@@ -5,6 +5,7 @@ import dev.handover.ReplicaId;
 import dev.handover.Role;
 import dev.handover.coordination.Member;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.context.RecoverAdvice;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.values.Standing;
 import java.util.List;
@@ -93,10 +94,9 @@ final class LostCopies {
         String then = !own
                 ? ". This node waits, and continues by itself when the group has a leader"
                 : one ? "" : ", and restart this node";
-        return what + here + remedy + "; after a restore, that is the one that 'ha-admin archive restore' wrote" + then
-                + ". Only if no such directory is left, and the data is not needed: stop all nodes of the group, and run"
-                + " 'ha-admin group forget " + replica.group()
-                + " " + replica.node().store().option() + "'. That gives up everything that"
-                + " the group has stored, also a restored state, and the group begins again without data";
+        return what + here + remedy + "; after a restore, that is the one that was restored" + then
+                + ". Only if no such directory is left, " + RecoverAdvice.of(replica)
+                + ". It uses an older copy or the archive. Without any, --begin-empty gives up everything that the group"
+                + " has stored";
     }
 }

@@ -15,6 +15,7 @@ import dev.handover.replication.internal.history.SiteStart;
 import dev.handover.replication.internal.values.NodeOptions;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.FeatureLevels;
+import dev.handover.replication.protocol.RebuildAdvice;
 import dev.handover.replication.protocol.RecoveredReplica;
 import dev.handover.replication.recovery.SkippedEntries;
 import dev.handover.replication.register.GroupRecord;
@@ -198,7 +199,7 @@ public final class ConfigurationStoreClient {
                                 + " leads the group from that state on, in epoch " + stored.epoch()
                                 + ": there are two histories. Two leaders must not serve, so this replica has stopped itself; its data is complete up to epoch "
                                 + known.epoch()
-                                + ". Stop all nodes of the group before anything else, and see docs/recovery.md"));
+                                + ". Before anything else, " + RebuildAdvice.RECOVER));
             }
         }
         return !back;

@@ -6,11 +6,13 @@ import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.context.GroupExtension;
+import dev.handover.replication.internal.context.RecoverAdvice;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.history.SiteStart;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.RecoveredReplica;
 import dev.handover.replication.recovery.GroupRemoval;
+import dev.handover.replication.recovery.GroupRenewal;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -75,6 +77,25 @@ final class NewGroupCheck {
             waitsFor = "";
             return CompletableFuture.completedFuture(found);
         }
+        return GroupRenewal.wasInterrupted(store, replica.group())
+                .thenCompose(interrupted -> interrupted ? unlessCompleted() : unlessKnown(found));
+    }
+
+    private CompletableFuture<Optional<VersionedConfiguration>> unlessCompleted() {
+        return store.read(replica.group()).thenCompose(again -> {
+            if (again.isPresent()) {
+                waitsFor = "";
+                return CompletableFuture.completedFuture(again);
+            }
+            return waitFor(
+                    "a recovery of group " + replica.group() + " was interrupted, so it does not begin empty. Repeat"
+                            + " that command, or " + RecoverAdvice.of(replica) + nodesOption(),
+                    null,
+                    Level.WARN);
+        });
+    }
+
+    private CompletableFuture<Optional<VersionedConfiguration>> unlessKnown(Optional<VersionedConfiguration> found) {
         return replica.node()
                 .histories()
                 .holders(replica.group())
@@ -101,8 +122,8 @@ final class NewGroupCheck {
     private String heldBy(SortedSet<NodeId> holders) {
         return "the configuration store has no group " + replica.group() + ", but the nodes " + holders
                 + " have a history of it, or have joined it and do not answer. An empty group does not begin beside"
-                + " them. If the store has lost its data, stop all nodes and see docs/recovery.md. To start without"
-                + " that history, stop these nodes";
+                + " them. If the store has lost its data, " + RecoverAdvice.of(replica)
+                + nodesOption() + ". To start without that history, stop these nodes";
     }
 
     private CompletableFuture<Optional<VersionedConfiguration>> unlessArchived(Optional<VersionedConfiguration> found) {
@@ -122,7 +143,7 @@ final class NewGroupCheck {
                         : store.read(replica.group()) // another node may have created it meanwhile
                                 .thenCompose(again -> again.isPresent()
                                         ? CompletableFuture.completedFuture(again)
-                                        : unlessWanted(archive, archived)));
+                                        : unlessWanted(archived)));
     }
 
     private CompletableFuture<String> answered(String archived) {
@@ -156,11 +177,10 @@ final class NewGroupCheck {
         return unknown;
     }
 
-    private CompletableFuture<Optional<VersionedConfiguration>> unlessWanted(
-            GroupExtension.Backup archive, String archived) {
+    private CompletableFuture<Optional<VersionedConfiguration>> unlessWanted(String archived) {
         return GroupRemoval.wasCarriedOut(store, replica.group()).thenApply(wanted -> {
             if (!wanted) {
-                String refusal = refusal(archive, archived);
+                String refusal = refusal(archived);
                 replica.post(new Event.DataLost(refusal));
                 throw new CompletionException(new IOException(refusal));
             }
@@ -168,19 +188,21 @@ final class NewGroupCheck {
         });
     }
 
-    private String refusal(GroupExtension.Backup archive, String archived) {
+    private String refusal(String archived) {
         String option = store.description().option();
         return "The configuration store has no group " + replica.group() + ", but the archive has its history: "
-                + archived + ". An empty group does not take its place by itself. To restore it, stop all nodes of the"
-                + " group and run 'ha-admin archive restore --store "
-                + archive.location() + " --group "
-                + replica.group() + " --node " + replica.self().node() + " --to "
-                + replica.node().directoryOf(replica.group()).getParent()
-                + " " + option + "'. To start empty without these data, run 'ha-admin group forget " + replica.group()
+                + archived + ". An empty group does not take its place by itself. To restore it, "
+                + RecoverAdvice.of(replica) + nodesOption()
+                + ". To start empty without these data, run 'ha-admin group forget " + replica.group()
                 + " " + option + "', and start the nodes again. If another cluster archives there, give this one an"
                 + " archive of its own"
                 + (store.voterStatus().isPresent()
-                        ? ". Both commands need the voters: run a witness in place of each stopped one (docs/voters.md)"
+                        ? ". 'group forget' needs the voters, or witnesses in their place"
                         : "");
+    }
+
+    /** A database or ZooKeeper that has lost its data does not know the nodes any more. */
+    private String nodesOption() {
+        return store.voterStatus().isPresent() ? "" : ", and add --nodes with the ids of all nodes";
     }
 }

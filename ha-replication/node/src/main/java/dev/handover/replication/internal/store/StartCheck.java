@@ -11,8 +11,10 @@ import dev.handover.replication.protocol.RecoveredReplica.EpochStart;
 import dev.handover.replication.recovery.CommittedPosition;
 import dev.handover.replication.recovery.GroupRemoval;
 import dev.handover.replication.recovery.MovedGroup;
+import dev.handover.replication.recovery.internal.Succession;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +82,11 @@ final class StartCheck {
             throw new CompletionException(new IOException(refusal));
         }
         RecoveredReplica log = replica.store().recovered();
+        String recovered = recovered(log.lineage(), configuration);
+        if (recovered != null) {
+            replica.post(new Event.DataLost(recovered));
+            throw new CompletionException(new IOException(recovered));
+        }
         if (!configuration.lineage().equals(log.lineage())) {
             return; // the core refuses the log, or the log is empty
         }
@@ -111,6 +118,23 @@ final class StartCheck {
         }
     }
 
+    /**
+     * Returns the refusal if {@code ha-admin recover} has changed only one of log and configuration; otherwise null.
+     */
+    private @Nullable String recovered(@Nullable UUID lineage, Configuration configuration) {
+        if (lineage == null) {
+            return null;
+        } else if (Succession.replaces(configuration.lineage(), lineage) && !configuration.isInSync(replica.self())) {
+            return "A recovery has replaced the history of this log. Restart this node: it then keeps the log in a"
+                    + " directory left-N, and copies the group";
+        }
+        return Succession.isRelated(lineage, configuration.lineage())
+                        && Succession.generation(lineage) != Succession.generation(configuration.lineage())
+                ? "A recovery was interrupted, or was rolled back in part. Keep this directory, "
+                        + RebuildAdvice.RECOVER
+                : null;
+    }
+
     /** Returns whether the log, or the snapshot before it, has exactly this entry. */
     static boolean holds(RecoveredReplica log, CommittedPosition committed) {
         long epoch = 0;
@@ -124,12 +148,8 @@ final class StartCheck {
     }
 
     private String refusal(String evidence, Configuration configuration) {
-        boolean last = configuration.inSync().size() == 1;
         return "The data directory was rolled back or copied: " + evidence
                 + ". What this replica had acknowledged since may be missing. "
-                + RebuildAdvice.of(configuration, replica.self())
-                + (last
-                        ? ". Put the original directory back. If it is lost for good, see \"Restore a backup\" in docs/recovery.md"
-                        : "");
+                + RebuildAdvice.of(configuration, replica.self());
     }
 }
