@@ -92,6 +92,8 @@ final class Admin {
             }
             case "log verify" -> new LogCommands(arguments, output).verify(directory(name, more));
             case "log dump" -> new LogCommands(arguments, output).dump(directory(name, more));
+            case "recover" -> new RecoverCommand(arguments, output, in).recover();
+            case "store move" -> new RecoverCommand(arguments, output, in).move();
             case "force-recover" -> new RecoveryCommands(arguments, output, in).forceRecover(directory(name, more));
             case "archive list" -> new ArchiveCommands(arguments, output, in).list();
             case "archive verify" -> new ArchiveCommands(arguments, output, in).verify();

@@ -28,7 +28,7 @@ record CommandOption(String name, String label, String description, boolean requ
         return new CommandOption(name, label, description, true);
     }
 
-    /** @param label in brackets if the word can be left out */
+    /** @param label in brackets if the word can be left out; with three dots for several paths */
     static CommandOption word(String label, String description) {
         return new CommandOption("", label, description, false);
     }
@@ -45,12 +45,13 @@ record CommandOption(String name, String label, String description, boolean requ
      */
     void addTo(CommandSpec command, boolean isHelp) {
         if (name.isEmpty()) {
+            boolean isList = label.endsWith("...");
             command.addPositional(PositionalParamSpec.builder()
-                    .index("0")
-                    .arity("0..1")
+                    .index(isList ? "0..*" : "0")
+                    .arity(isList ? "0..*" : "0..1")
                     .hideParamSyntax(true)
                     .paramLabel(label)
-                    .type(type())
+                    .type(isList ? File[].class : type())
                     .description(description)
                     .build());
             return;

@@ -37,6 +37,9 @@ final class Commands {
     private static final CommandOption CONFIRMATION =
             of("--yes-i-lose-data", "GROUP", "the group's name, instead of being asked for it");
 
+    private static final CommandOption NEW_STORE =
+            required("--to", "voters|zookeeper|database", "where the nodes shall keep the configuration from now on");
+
     private static final CommandOption SITE_LOST = flag(
             SiteCommands.OTHER_SITE_WAS_LOST,
             "the other site is lost for good: epochs continue above its own, also for a group that this site follows");
@@ -292,8 +295,17 @@ final class Commands {
                                     of("--yes-i-skip", "GROUP", "the group's name, instead of being asked for it")),
                             CLUSTER)),
             new Command(
+                    "recover",
+                    "the one command after a disaster: lost voters, disks or store, or rolled back volumes",
+                    "Stop all nodes. Run it on each host at the same time, each with its data directory, or once with all"
+                            + " directories. It compares them with the archive and the second site, says what is lost, and"
+                            + " asks once, on the host of the first node. Then start the nodes in any order. It deletes"
+                            + " nothing, and refuses while a node runs or if no recovery is needed. If it was interrupted,"
+                            + " run it again.",
+                    all(all(RecoverOptions.HOSTS, RecoverOptions.SOURCES), CLUSTER)),
+            new Command(
                     "force-recover",
-                    "begins a new history with this stopped node's log",
+                    "begins a new history with this stopped node's log; 'recover' is simpler",
                     "For when the in-sync replicas are lost for good: all, or all but one that waits for another. Says what may be lost"
                             + " and asks for the group's name. It"
                             + " refuses when the situation does not call for it. Done once more, it finishes what was begun, or"
@@ -371,8 +383,17 @@ final class Commands {
                             + " used any more.",
                     all(List.of(word("GROUP", "name of the group"), DIAL, SITE_LOST, CONFIRMATION), CLUSTER)),
             new Command(
-                    "store copy",
+                    "store move",
                     "moves a stopped cluster between voters, ZooKeeper and a database",
+                    "Stop all nodes, and give the options of both stores. If one of them is voters, run it on the host of"
+                            + " each voter at the same time, each with its data directory, or once with all directories."
+                            + " Then start the nodes with the new setting, in any order. Their data stays as it is. If it"
+                            + " was interrupted, run it again before any node starts. Between ZooKeeper and a database,"
+                            + " --cluster is the znode and --node-cluster the name in the database.",
+                    all(all(RecoverOptions.HOSTS, List.of(NEW_STORE)), CLUSTER)),
+            new Command(
+                    "store copy",
+                    "does the same through running witnesses; 'store move' is simpler",
                     "Stop all nodes. If one store is voters: for each voter, start a witness with the id and the data directory of its node, so that they"
                             + " answer: java -cp 'app/lib/*' dev.handover.netty.Witness a 0.0.0.0:7101 LIST DIRECTORY"
                             + " --new-store. Run this command with the options of both stores, stop the witnesses, and start the"
@@ -381,12 +402,7 @@ final class Commands {
                             + " Then it marks the old place, where no node can continue any more. If it was interrupted, run it"
                             + " again before any node starts. Between ZooKeeper and a database, --cluster is the znode and"
                             + " --node-cluster the name in the database. Disposable groups cannot be copied.",
-                    all(
-                            List.of(required(
-                                    "--to",
-                                    "voters|zookeeper|database",
-                                    "where the nodes shall keep the configuration from now on")),
-                            CLUSTER)),
+                    all(List.of(NEW_STORE), CLUSTER)),
             new Command(
                     "settings",
                     "shows the settings that apply, and where each one comes from",

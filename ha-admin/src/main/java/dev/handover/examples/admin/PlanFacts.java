@@ -4,7 +4,6 @@ import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -91,11 +90,6 @@ record PlanFacts(List<Node> nodes, SortedMap<GroupId, Configuration> groups, Str
         return hasDatabase ? "The database" : "ZooKeeper";
     }
 
-    /** Returns that store without data, in words. */
-    String emptyService() {
-        return hasDatabase ? "a database without this cluster's rows in `handover_store`" : "an empty ZooKeeper";
-    }
-
     /** Returns the nodes that run the application. */
     List<Node> instances() {
         return nodes.stream().filter(node -> !node.isWitness()).toList();
@@ -111,20 +105,6 @@ record PlanFacts(List<Node> nodes, SortedMap<GroupId, Configuration> groups, Str
                 .filter(Objects::nonNull)
                 .distinct()
                 .toList();
-    }
-
-    /**
-     * Returns the groups that are restored on this node: those of which it is the first one with an archive, running
-     * nodes first.
-     */
-    SortedSet<GroupId> restoredOn(Node node) {
-        SortedSet<GroupId> own = new TreeSet<>(node.archive() == null ? List.of() : node.groups());
-        nodes.stream()
-                .sorted(Comparator.comparing(other -> !other.runs()))
-                .takeWhile(other -> !other.id().equals(node.id()))
-                .filter(other -> other.archive() != null)
-                .forEach(other -> own.removeAll(other.groups()));
-        return own;
     }
 
     /** Returns the groups of which no node is known to have an archive. */

@@ -58,6 +58,10 @@ final class PlanOverview {
         singleLosses();
     }
 
+    private static String disaster(String what) {
+        return what + ": " + link(PlanRecoveries.DISASTER);
+    }
+
     private void losses() {
         String archived = facts.archives().isEmpty()
                 ? "**all data is lost: no archive is known**"
@@ -66,11 +70,11 @@ final class PlanOverview {
                 List.of(link(PlanRecoveries.NODE), "see " + link("What the loss of a node or host does"), "none"),
                 List.of(link(PlanRecoveries.DISK), "the same", "none, if another copy is in sync"),
                 List.of(
-                        link(PlanRecoveries.store(facts)),
+                        disaster(PlanRecoveries.store(facts)),
                         "no failover and no start of a node; groups go on until a node of theirs fails",
                         "none, if the leader's copy is left"),
-                List.of(link(PlanRecoveries.COPIES), "the group stops", "what the best other copy lacks"),
-                List.of(link(PlanRecoveries.CLUSTER), "everything stops", archived)));
+                List.of(disaster(PlanRecoveries.COPIES), "the group stops", "what the best other copy lacks"),
+                List.of(disaster(PlanRecoveries.CLUSTER), "everything stops", archived)));
         if (facts.hasOtherSite()) {
             rows.add(List.of(
                     link(PlanRecoveries.OTHER_SITE),
@@ -241,9 +245,8 @@ final class PlanOverview {
         needs.add("Work as the user that runs the application, and stay in one working directory outside the data"
                 + " directories. A command for a node is run on the host of that node, all others on any host that"
                 + " reaches the cluster.");
-        needs.add(
-                "No command deletes a copy. What is set aside is in a directory `_old-*` of the data directory; delete"
-                        + " it when all is well. If `ha-admin` refuses a command, it has changed nothing, and says why.");
+        needs.add("No command deletes a copy. What is set aside is in a directory `_old-*` or `left-N`; delete"
+                + " it when all is well. If `ha-admin` refuses a command, it has changed nothing, and says why.");
         if (facts.archives().stream().anyMatch(archive -> archive.place().startsWith("file:"))) {
             needs.add("The volume of the archive must be mounted in the same place.");
         }

@@ -4,8 +4,6 @@ import static dev.handover.examples.admin.Markdown.code;
 import static dev.handover.examples.admin.Markdown.codes;
 import static dev.handover.examples.admin.PlanShell.forEach;
 
-import dev.handover.Configuration;
-import dev.handover.examples.admin.PlanFacts.Archive;
 import dev.handover.examples.admin.PlanFacts.Node;
 import java.util.List;
 import java.util.Objects;
@@ -18,11 +16,11 @@ final class PlanRecoveries {
     static final String DISK = "The disk of a node is lost";
     static final String COPIES = "All in-sync copies of a group are lost";
     static final String CLUSTER = "The whole cluster is lost";
+    static final String DISASTER = "Recover from a disaster";
     static final String OTHER_SITE = "The other site is lost";
 
     private static final String EVERYTHING = "! -name '_old-*' ! -name lost+found";
     private static final String PROBLEMS = " The exit code is 4 if it finds problems.";
-    private static final String CONFIRM = " If the command asks for the name of the group, type it.";
 
     private final Markdown out;
     private final PlanFacts facts;
@@ -34,7 +32,7 @@ final class PlanRecoveries {
         this.shell = shell;
     }
 
-    /** Returns the heading of the recovery from a lost configuration store. */
+    /** Returns the loss of the configuration store in words. */
     static String store(PlanFacts facts) {
         return facts.hasVoters() ? "Most voters are lost" : facts.serviceAsSubject() + " is lost";
     }
@@ -42,9 +40,7 @@ final class PlanRecoveries {
     void write() {
         node();
         disk();
-        store();
-        copies();
-        cluster();
+        disaster();
         if (facts.hasOtherSite()) {
             otherSite();
         }
@@ -69,21 +65,6 @@ final class PlanRecoveries {
                         + " They set their logs aside in `left-N`, and follow."
                         + " When `site status` has the exit code 0 again, this gives the groups back without loss:");
         out.block("sh", shell.admin("site switch"));
-    }
-
-    /** The other site's copy is usually newer than anything that these steps can use. */
-    private void preferOtherSite() {
-        if (facts.hasOtherSite()) {
-            out.paragraph("**While the other site runs, use its copy instead of the steps below**, unless `site status`"
-                    + " there shows that it is blocked or old. Stop all nodes of this"
-                    + " site. If it led a group, follow *" + OTHER_SITE
-                    + "* in the plan of the other site. Then start"
-                    + " this site with empty data directories"
-                    + (facts.hasVoters() ? "" : " and " + facts.emptyService())
-                    + ": it copies everything. If both sites are lost, recover the one that led last, and add `"
-                    + SiteCommands.OTHER_SITE_WAS_LOST
-                    + "` to a command that asks for it.");
-        }
     }
 
     private void node() {
@@ -112,7 +93,7 @@ final class PlanRecoveries {
                         + " the last are for the node that has lost its disk, and for no other.");
         status(
                 "Check that each group has a leader on another node. If one has none, and no in-sync node can be started,"
-                        + " go to *" + COPIES + "*."
+                        + " go to *" + DISASTER + "*."
                         + (facts.hasVoters() ? " Check that all other voters vote, too." : "") + PROBLEMS);
         stop("Stop the node.");
         out.step("Give it an empty data directory, on a sound disk.");
@@ -122,187 +103,53 @@ final class PlanRecoveries {
         awaitInSync();
     }
 
-    private void store() {
-        out.heading(2, store(facts));
-        out.paragraph("Groups go on while their in-sync nodes run, but no failover is possible. **Restart no node that"
-                + " still runs.** If "
-                + (facts.hasVoters() ? "the voters' data directories are" : facts.service() + "'s data is")
-                + " intact, start " + (facts.hasVoters() ? "these voters" : "it") + " again, and nothing else has to be"
-                + " done. The following steps are for lost data"
-                + (facts.hasVoters() ? "" : ", and for an older backup")
-                + ". They need a copy of each group. Without any, go to *" + CLUSTER + "*.");
-        if (facts.groups().values().stream().anyMatch(Configuration::followsOtherSite)) {
-            preferOtherSite();
-        }
-        stopAll();
-        if (facts.hasVoters()) {
-            out.step("Set aside what is left of the voters' files.");
-            on(facts.voters(), node -> PlanShell.setAside(node, "-name _voter"));
-        }
-        startStore(true);
-        recoverCopy(" --store-was-lost");
-        finish();
-    }
-
-    private void copies() {
-        out.heading(2, COPIES);
-        out.paragraph(
-                "Try hard to start an in-sync node with its data directory first: then nothing is lost. These steps"
-                        + " lose what only the lost copies had, and cannot be undone. They need the data of "
-                        + (facts.hasVoters() ? "most voters" : facts.service()) + ". If that is lost too, go to *"
-                        + store(facts)
-                        + "* with a copy, and to *" + CLUSTER + "* without one.");
-        preferOtherSite();
-        out.heading(3, "With a copy that was not in sync");
-        if (!facts.archives().isEmpty()) {
-            out.paragraph("The archive is usually newer than such a copy. Prefer it.");
-        }
-        stopAll();
-        startStore(false);
-        recoverCopy("");
-        finish();
-        out.heading(3, "From the archive");
-        if (facts.archives().isEmpty()) {
-            noArchive();
-            return;
-        }
-        list();
-        stopAll();
-        out.step("Set aside what is left of the lost groups." + onlyThose("are lost"));
-        setGroupsAside();
-        startStore(false);
-        restore(onlyThose("are lost"));
-        finish();
-    }
-
-    private void cluster() {
-        out.heading(2, CLUSTER);
-        preferOtherSite();
-        if (facts.archives().isEmpty()) {
-            noArchive();
-            out.paragraph("To begin again without any data, start all nodes with empty data directories"
-                    + (facts.hasVoters() ? "." : " and " + facts.emptyService() + ".")
-                    + " Epochs, lock tokens and outbox ids then begin low again. If fences or receivers remember them,"
-                    + " first run `ha-admin group forget` for each group against the new configuration store.");
-            return;
-        }
-        out.paragraph(
-                "No data directory is left. The groups are restored from the archive, which usually lacks the last"
-                        + " second or two. If a data directory is left, go to *" + store(facts) + "* instead.");
-        if (!facts.unarchived().isEmpty()) {
-            out.paragraph("**No archive is known of " + codes(facts.unarchived()) + ". These groups begin empty.**");
-        }
-        out.step(
-                "Make sure that the old machines cannot come back, and keep clients away. Provide the hosts of *What runs"
-                        + " where*, with the application and its settings. If they have other addresses or directories, replace"
-                        + " these in the settings and in each command below.");
-        list();
-        stopAll();
-        out.step("Give each node an empty data directory.");
-        on(facts.nodes(), node -> PlanShell.setAside(node, EVERYTHING));
-        startStore(true);
-        restore(" Skip a group that was never archived. It starts empty.");
-        finish();
-        out.paragraph("Before you let clients in, ask the application for its newest data. What was confirmed after the"
-                + " `time` that the restore has printed is lost. The records of failovers and drills are lost, too. Then"
-                + " write a new plan with the command that wrote this one.");
-    }
-
-    private void noArchive() {
-        boolean sure = facts.replicas().stream().allMatch(Node::described);
-        out.paragraph("**" + (sure ? "There is no archive" : "No archive is known") + ". When all copies of a group are"
-                + " lost, its data is lost for good.** Set `handover.archive.store`, or `HaNode.Builder.archive`, on all"
-                + " nodes, and write this plan again.");
-    }
-
-    private void list() {
-        out.step("Check that the archive can be read. `restorable` shows up to which time each group can be restored.");
-        facts.archives().forEach(archive -> out.block("sh", PlanShell.archive("list", archive)));
-    }
-
-    private void restore(String choice) {
-        out.step("Restore each group, on one node only. The command prints what is known to be lost. Go on only when it"
-                + " has printed `Done` for each group, and do not start the node yet, although it says so." + CONFIRM
-                + choice
-                + " For an earlier state, add `--at 2026-12-01T10:15Z` with your time.");
-        for (Node node : facts.nodes()) {
-            if (!facts.restoredOn(node).isEmpty()) {
-                Archive archive = Objects.requireNonNull(node.archive());
-                on(List.of(node), any -> forEach(facts.restoredOn(node), group -> shell.restore(archive, node, group)));
-            }
-        }
-    }
-
-    private void recoverCopy(String options) {
-        out.step("Look at each copy that is left. The best one of a group has the greatest `lastEpoch`, and among those"
-                + " the greatest `lastIndex`.");
+    private void disaster() {
+        out.heading(2, DISASTER);
+        out.paragraph("For lost copies, " + (facts.hasVoters() ? "voters" : "data of " + facts.service())
+                + " or hosts, and for volumes that were rolled back. **If the missing data can be brought back, do that"
+                + " instead, and restart no node that still runs.** The command compares all directories"
+                + (facts.archives().isEmpty() ? "" : " and the archive") + ", and says what is lost before it asks."
+                + (facts.hasOtherSite() ? " **While the other site runs, use its copy** if the command says so." : ""));
+        archives();
+        stop("Stop the nodes that still run, and keep their supervisor from starting them again."
+                + (witnesses().isEmpty() ? "" : " Stop " + witnesses() + ", too.")
+                + (facts.hasVoters()
+                        ? ""
+                        : " Make sure that " + facts.service() + " runs, empty if its data is lost."));
+        out.step("Run this on all hosts at the same time, and answer the question on the first one. On a new disk,"
+                + " create the empty directory first. For hosts that are missing, add `--lost` with their ids. After a"
+                + " rollback, add `--rolled-back`. If it is interrupted, run it again.");
+        String options = recoverOptions();
         on(
-                facts.replicas(),
-                node -> forEach(
-                        node.groups(),
-                        group -> PlanShell.offline("log verify " + PlanShell.directory(node) + "/" + group)));
-        out.step("**Only on the node with the best copy**, begin a new history from it. Do not start the node yet."
-                + CONFIRM + onlyThose("need it and have their best copy there"));
-        on(
-                facts.replicas(),
-                node -> forEach(
-                        node.groups(),
-                        group -> shell.admin(
-                                "force-recover " + PlanShell.directory(node) + "/" + group + options + dial(node))));
-        out.step("**Only on the other nodes**, set aside their copies." + onlyThose("were recovered on another node"));
-        setGroupsAside();
+                facts.nodes(),
+                node -> shell.recover(
+                        node, facts.archives().stream().findFirst().orElse(null), options));
+        start("Start all nodes in any order, without waiting for one to be ready."
+                + (witnesses().isEmpty() ? "" : " Start " + witnesses() + ", too."));
+        status("Repeat this until it finds no problem. If it still does after two minutes, the logs of the application"
+                + " have the reason. Before you let clients in, ask the application for its newest data.");
     }
 
-    /** Returns the option that refuses a recovery while another node runs. Witnesses listen in place of voters. */
-    private String dial(Node chosen) {
-        String others = facts.replicas().stream()
-                .filter(node ->
-                        !node.id().equals(chosen.id()) && !node.address().isEmpty())
-                .map(Node::address)
-                .collect(Collectors.joining(","));
-        return others.isEmpty() ? "" : " --dial " + PlanShell.quoted(others);
+    /** Returns what the command would otherwise read from the store, which may be lost. */
+    private String recoverOptions() {
+        String ids = facts.nodes().stream().map(node -> node.id().value()).collect(Collectors.joining(","));
+        boolean needsNode = !witnesses().isEmpty()
+                && !facts.archives().isEmpty()
+                && !facts.replicas().isEmpty();
+        return (facts.nodes().equals(facts.voters()) ? "" : " --nodes " + ids)
+                + (needsNode ? " --node " + facts.replicas().get(0).id() : "")
+                + (facts.hasOtherSite() ? " --other-site " + PlanShell.quoted(facts.otherSite()) : "");
     }
 
-    private void setGroupsAside() {
-        on(facts.replicas(), node -> forEach(node.groups(), group -> PlanShell.setAside(node, "-name " + group)));
-    }
-
-    private String onlyThose(String condition) {
-        return facts.groups().size() == 1 ? "" : " In each list of groups, leave only those that " + condition + ".";
-    }
-
-    private void startStore(boolean lost) {
-        if (facts.hasDatabase()) {
-            out.step(
-                    lost
-                            ? "Provide " + facts.emptyService() + ", at the same URL."
-                            : "Make sure that the database runs.");
-            return;
-        } else if (!facts.hasVoters()) {
-            out.step(lost ? "Start ZooKeeper at its address, without data." : "Make sure that ZooKeeper runs.");
-            return;
+    private void archives() {
+        if (facts.archives().isEmpty()) {
+            boolean sure = facts.replicas().stream().allMatch(Node::described);
+            out.paragraph("**" + (sure ? "There is no archive" : "No archive is known") + ". When all copies of a group"
+                    + " are lost, its data is lost for good.** Set `handover.archive.store`, or"
+                    + " `HaNode.Builder.archive`, on all nodes, and write this plan again.");
+        } else if (!facts.unarchived().isEmpty()) {
+            out.paragraph("**No archive is known of " + codes(facts.unarchived()) + ".**");
         }
-        out.step("Start the voters without the application, so that `ha-admin` can ask them.");
-        on(facts.voters(), node -> shell.startWitness(node, lost));
-        Node first = facts.voters().get(0);
-        out.step("Wait until they vote. This prints " + code(first.id() + " votes")
-                + ". If it prints nothing, the files" + " `witness-*.log` have the reason.");
-        on(List.of(first), PlanShell::awaitWitness);
-    }
-
-    private void finish() {
-        List<Node> replaced = facts.instances().stream().filter(Node::votes).toList();
-        if (!replaced.isEmpty()) {
-            out.step("End the voters that run in place of the application."
-                    + (witnesses().isEmpty() ? "" : " Leave " + witnesses() + " running."));
-            on(replaced, PlanShell::endWitness);
-        }
-        start("Start all nodes, without waiting for one to be ready. Those without data copy it from the others.");
-        status("Repeat this until each group has a leader, `missing: []` and `problems: []`. It fails while the nodes"
-                + " start. If it still does after two minutes, the logs of the application have the reason."
-                + (facts.hasOtherSite()
-                        ? " A problem with the other site's copy stays until that site runs and follows."
-                        : ""));
     }
 
     private void awaitInSync() {
@@ -318,13 +165,6 @@ final class PlanRecoveries {
     private void status(String text) {
         out.step(text);
         out.block("sh", shell.admin("status"));
-    }
-
-    private void stopAll() {
-        stop("Stop the nodes that still run, if any, and keep their supervisor from starting them again."
-                + (witnesses().isEmpty() ? "" : " Stop " + witnesses() + ", too.")
-                + " A killed node counts as running for some more seconds: repeat a later command that is refused for"
-                + " this reason.");
     }
 
     private void stop(String text) {

@@ -90,16 +90,15 @@ final class PlanShell {
         return archive.place().startsWith("s3:");
     }
 
-    /** Returns a command of ha-admin for an archive. */
-    static String archive(String command, Archive archive) {
-        String store = archive.isOwn() ? unknown("ARCHIVE", "a place that ha-admin can open") : quoted(archive.place());
-        return (needsSdk(archive) ? ADMIN_WITH_SDK : ADMIN) + "archive " + command + " --store " + store
+    /** Returns the command {@code recover} for the host of one node. */
+    String recover(Node node, @Nullable Archive archive, String options) {
+        String command = "recover " + node.id() + "=" + directory(node) + options + connection();
+        if (archive == null) {
+            return ADMIN + command;
+        }
+        String place = archive.isOwn() ? unknown("ARCHIVE", "a place that ha-admin can open") : quoted(archive.place());
+        return (needsSdk(archive) ? ADMIN_WITH_SDK : ADMIN) + command + " --archive " + place
                 + (archive.encrypted() ? " --archive-keys " + KEYS_FILE : "");
-    }
-
-    String restore(Archive archive, Node node, String group) {
-        return archive("restore", archive) + " --group " + group + " --node " + node.id() + " --to " + directory(node)
-                + connection();
     }
 
     /**
@@ -138,43 +137,5 @@ final class PlanShell {
     static String setAside(Node node, String which) {
         return "(mkdir -p " + directory(node) + " && cd " + directory(node) + " && old=$(mktemp -d _old-XXXXXX) &&\n"
                 + "  find . -mindepth 1 -maxdepth 1 " + which + " -exec mv {} \"$old\" ';')";
-    }
-
-    /** Returns a command that starts a voter without the application, in the background. */
-    String startWitness(Node node, boolean newStore) {
-        String cluster = arguments.get("--node-cluster");
-        String tls = !arguments.has("--tls-trust")
-                ? ""
-                : " --tls-certificate " + unknown("NODE_CERTIFICATE", "the PEM file of node " + node.id())
-                        + " --tls-key " + unknown("NODE_KEY", "the key file of node " + node.id())
-                        + " --tls-trust " + quoted(arguments.required("--tls-trust"));
-        return "nohup java -cp ha-admin.jar dev.handover.netty.Witness " + node.id() + " " + quoted(listening(node))
-                + " "
-                + quoted(arguments.required("--voters")) + " " + directory(node)
-                + (cluster == null ? "" : " --cluster " + quoted(cluster)) + tls + (newStore ? " --new-store" : "")
-                + " > " + witnessFile(node, "log") + " 2>&1 &\necho $! > " + witnessFile(node, "pid");
-    }
-
-    /** The address at which a node is reached may be that of a proxy, so it listens on all, except on loopback. */
-    private static String listening(Node node) {
-        String address = node.address();
-        if (address.matches("(localhost|127\\.[0-9.]+|\\[::1]):[0-9]+")) {
-            return address;
-        }
-        return (address.startsWith("[") ? "[::]" : "0.0.0.0") + address.substring(address.lastIndexOf(':'));
-    }
-
-    static String awaitWitness(Node node) {
-        String grep = "'votes, voters' " + witnessFile(node, "log");
-        return "for i in $(seq 60); do grep -q " + grep + " && break; sleep 1; done; grep " + grep;
-    }
-
-    static String endWitness(Node node) {
-        return "pid=$(cat " + witnessFile(node, "pid") + ") && kill \"$pid\" &&\n"
-                + "  for i in $(seq 30); do kill -0 \"$pid\" 2> /dev/null || break; sleep 1; done";
-    }
-
-    static String witnessFile(Node node, String ending) {
-        return "witness-" + node.id() + "." + ending;
     }
 }

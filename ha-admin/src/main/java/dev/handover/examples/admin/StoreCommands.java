@@ -20,11 +20,17 @@ final class StoreCommands {
         this.output = output;
     }
 
-    ExitCode copy() throws IOException, RecoveryRefusedException {
+    /** Returns the kind of store that the nodes shall use. */
+    String target() {
         String to = arguments.required("--to");
         if (!KINDS.contains(to)) {
             throw new IllegalArgumentException("--to '" + to + "' is none of 'voters', 'zookeeper' and 'database'");
         }
+        return to;
+    }
+
+    ExitCode copy() throws IOException, RecoveryRefusedException {
+        String to = target();
         String from = source(to);
         try (ConfigurationStore source = open(from, false);
                 ConfigurationStore target = open(to, true)) {
@@ -43,7 +49,7 @@ final class StoreCommands {
     }
 
     /** Returns the one other kind of store that the command line names. */
-    private String source(String to) {
+    String source(String to) {
         List<String> others = KINDS.stream().filter(kind -> !kind.equals(to)).toList();
         List<String> named =
                 others.stream().filter(kind -> arguments.has("--" + kind)).toList();
@@ -56,7 +62,7 @@ final class StoreCommands {
         return named.get(0);
     }
 
-    private ConfigurationStore open(String kind, boolean isTarget) throws IOException {
+    ConfigurationStore open(String kind, boolean isTarget) throws IOException {
         return switch (kind) {
             case VOTERS -> Store.voters(arguments);
             case ZOOKEEPER -> Store.zooKeeper(arguments);

@@ -173,7 +173,7 @@ class DatabaseCommandsTest {
         copy("database", voters);
         assertThat(count(withDisk("a"))).isEqualTo(2);
         assertThat(planWith("`the database`"))
-                .contains("The database is lost", "force-recover", Database.PASSWORD)
+                .contains("The database is lost", " recover a=", Database.PASSWORD)
                 .doesNotContain("ZooKeeper", "voter");
         copy("voters", voters);
         assertThat(count(TestNodes.voter("a", voters, directory.resolve("a")))).isEqualTo(3);

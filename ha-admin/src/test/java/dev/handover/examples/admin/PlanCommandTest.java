@@ -70,7 +70,7 @@ class PlanCommandTest {
                     .contains(
                             "| guard `pay\\|<b>` | yes | check\\*out\\* | `a`, `b`, `c` |",
                             "coordination store `voters`");
-            assertThat(section(plan, PlanRecoveries.CLUSTER)).contains("```sh\nsystemctl start orders\n```");
+            assertThat(section(plan, PlanRecoveries.DISASTER)).contains("```sh\nsystemctl start orders\n```");
 
             cluster.count(2);
             assertThat(timeless(cluster.plan(options))).isEqualTo(timeless(plan));
@@ -111,8 +111,8 @@ class PlanCommandTest {
 
             String plan = cluster.plan();
 
-            assertThat(section(plan, PlanRecoveries.CLUSTER)).contains("**There is no archive.", "lost for good");
-            assertThat(plan).doesNotContain("archive restore --store");
+            assertThat(section(plan, PlanRecoveries.DISASTER)).contains("**There is no archive.", "lost for good");
+            assertThat(plan).doesNotContain(" --archive ");
             assertThat(cluster.admin("plan").err()).contains("The plan is not complete", "--start");
         }
     }

@@ -10,12 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -31,11 +29,10 @@ final class PlanReader implements AutoCloseable {
     private static final Pattern PIECE =
             Pattern.compile("(?ms)^\\*\\*Step \\d+\\.\\*\\* (.*?)$|^For node `(.*?)`|^```sh\n(.*?)\n```$");
 
-    private static final Pattern QUESTION = Pattern.compile("(?s) of group (\\w+).*?Type the group's name");
-
     private final PlannedCluster cluster;
     private final Path work;
     private final Child shell;
+    private final List<String> together = new ArrayList<>();
     private int commands;
 
     PlanReader(PlannedCluster cluster, Path work) throws IOException {
@@ -84,16 +81,31 @@ final class PlanReader implements AutoCloseable {
         Matcher piece = PIECE.matcher(section);
         while (piece.find()) {
             if (piece.group(1) != null) {
+                typeTogether();
                 step = piece.group(1);
                 node = "";
             } else if (piece.group(2) != null) {
                 node = piece.group(2);
             } else if (node.isEmpty() || applies.test(step, node)) {
+                if (step.contains("create the empty directory")) {
+                    Files.createDirectories(cluster.data(node));
+                }
                 carryOut(piece.group(3), step);
                 done.add(piece.group(3));
             }
         }
+        typeTogether();
         assertThat(done).hasSizeGreaterThan(2);
+    }
+
+    /** Runs the commands for several hosts at the same time, and answers the question. */
+    private void typeTogether() throws Exception {
+        if (!together.isEmpty()) {
+            String all =
+                    together.stream().map(one -> "echo yes | " + one + " &\n").collect(Collectors.joining());
+            assertThat(type(all + "wait")).contains("Done.").doesNotContain("ha-admin: ");
+            together.clear();
+        }
     }
 
     private void carryOut(String command, String step) throws Exception {
@@ -101,6 +113,8 @@ final class PlanReader implements AutoCloseable {
             cluster.start(command.substring("start ".length()));
         } else if (command.startsWith("stop ")) {
             cluster.stop(command.substring("stop ".length()));
+        } else if (step.contains("at the same time")) {
+            together.add(command);
         } else if (step.contains("exit code is 4")) {
             type(command + "; [[ $? = [04] ]]");
         } else if (step.startsWith("Repeat")) {
@@ -111,7 +125,7 @@ final class PlanReader implements AutoCloseable {
         }
     }
 
-    /** Runs a command, which must succeed, and returns what it has printed. Types the group's name when it asks. */
+    /** Runs a command, which must succeed, and returns what it has printed. */
     String type(String command) throws Exception {
         String name = "command-" + ++commands;
         Path code = work.resolve(name + ".code");
@@ -119,17 +133,7 @@ final class PlanReader implements AutoCloseable {
         shell.writeLine(
                 "mkfifo %1$s.in; {\n%2$s\n} 0<> %1$s.in >> %1$s.out 2>&1; echo $? > %1$s.new; mv %1$s.new %1$s.code"
                         .formatted(name, command));
-        AtomicInteger answered = new AtomicInteger();
-        Await.until(PlannedCluster.LONG, () -> command, () -> {
-            List<MatchResult> questions =
-                    QUESTION.matcher(Files.readString(out)).results().toList();
-            if (questions.size() > answered.get()) {
-                Files.writeString(
-                        work.resolve(name + ".in"),
-                        questions.get(answered.getAndIncrement()).group(1) + "\n");
-            }
-            return Files.exists(code) || !shell.isAlive();
-        });
+        Await.until(PlannedCluster.LONG, () -> command, () -> Files.exists(code) || !shell.isAlive());
         String printed = Files.readString(out);
         assertThat(code).as("%s%n%s", command, printed).hasContent("0");
         return printed;

@@ -45,7 +45,7 @@ class PlanRecoveriesTest {
                 cluster.loseDisk(node);
             }
 
-            stranger.follow(section(plan, PlanRecoveries.CLUSTER), (step, node) -> true);
+            stranger.follow(section(plan, PlanRecoveries.DISASTER), (step, node) -> true);
 
             cluster.count(3);
         }
@@ -79,7 +79,8 @@ class PlanRecoveriesTest {
             assertThat(section(plan, "What this plan lacks")).contains("is a witness", "`DIRECTORY_w`");
             stranger.type(
                     "DIRECTORY_w=" + PlanShell.quoted(directory.resolve("w").toString()));
-            stranger.follow(section(plan, PlanRecoveries.CLUSTER), (step, node) -> true);
+            String untilTheStart = section(plan, PlanRecoveries.DISASTER).split("Repeat this", -1)[0];
+            stranger.follow(untilTheStart, (step, node) -> true);
 
             cluster.count(2);
         } finally {
@@ -106,46 +107,12 @@ class PlanRecoveriesTest {
 
             cluster.loseDisk("b");
             cluster.loseDisk("c");
-            stranger.follow(section(plan, "Most voters are lost"), PlanRecoveriesTest::withTheCopyOfA);
+            stranger.follow(section(plan, PlanRecoveries.DISASTER), (step, node) -> true);
             cluster.count(4);
 
             cluster.stop("c");
             assertThat(stranger.type("NODE=c\n" + lostNode[1].split("```(sh)?", -1)[1]))
                     .contains("removed: [c]");
-        }
-    }
-
-    private static boolean withTheCopyOfA(String step, String node) {
-        if (step.startsWith("Look at each copy") || step.contains("Only on the node with the best copy")) {
-            return node.equals("a");
-        }
-        return !step.contains("Only on the other nodes") || !node.equals("a");
-    }
-
-    @Test
-    @Tag(Tier.LONG)
-    void shouldRecoverFromLostCopiesWhileTheVotersAreLeft() throws Exception {
-        try (PlannedCluster cluster = withVoters(ALL, "orders");
-                PlanReader stranger = new PlanReader(cluster, directory.resolve("work"))) {
-            cluster.count(1);
-            String plan = cluster.plan(PlanReader.OPTIONS);
-            cluster.stop("a");
-            cluster.count(2);
-            loseGroup(cluster, List.of("b", "c"));
-
-            stranger.follow(section(plan, "With a copy that was not in sync"), PlanRecoveriesTest::withTheCopyOfA);
-            cluster.count(2);
-
-            loseGroup(cluster, ALL);
-            stranger.follow(section(plan, "From the archive"), (step, node) -> true);
-            cluster.count(3);
-        }
-    }
-
-    private static void loseGroup(PlannedCluster cluster, List<String> nodes) throws Exception {
-        for (String node : nodes) {
-            cluster.stop(node);
-            PlannedCluster.delete(cluster.data(node).resolve("orders"));
         }
     }
 
@@ -162,13 +129,13 @@ class PlanRecoveriesTest {
             cluster.stop("b");
             cluster.stop("a");
             zooKeeper = emptied(zooKeeper, "second");
-            stranger.follow(section(plan, "ZooKeeper is lost"), PlanRecoveriesTest::withTheCopyOfA);
+            stranger.follow(section(plan, PlanRecoveries.DISASTER), (step, node) -> true);
             cluster.count(2);
 
             cluster.loseDisk("a");
             cluster.loseDisk("b");
             zooKeeper = emptied(zooKeeper, "third");
-            stranger.follow(section(plan, PlanRecoveries.CLUSTER), (step, node) -> true);
+            stranger.follow(section(plan, PlanRecoveries.DISASTER), (step, node) -> true);
             cluster.count(3);
         } finally {
             zooKeeper.close();

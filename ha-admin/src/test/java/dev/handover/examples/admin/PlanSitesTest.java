@@ -43,7 +43,7 @@ class PlanSitesTest {
 
             String leading = first.plan();
             assertThat(leading).contains("The other site, `" + sites[1] + "`");
-            assertThat(section(leading, PlanRecoveries.CLUSTER)).contains("While the other site runs, use its copy");
+            assertThat(section(leading, PlanRecoveries.DISASTER)).contains("While the other site runs, use its copy");
             assertThat(second.plan())
                     .contains("| the other site, which leads | `b` |", "this site cannot take it over")
                     .contains("site take-over --dry-run --voters " + sites[1])

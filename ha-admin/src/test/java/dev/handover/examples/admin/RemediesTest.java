@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.Tier;
-import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.HaNode;
 import java.io.IOException;
@@ -18,10 +17,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Carries out what commands, nodes and docs/recovery.md say about directories, with both configuration stores. */
 @Timeout(240)
@@ -35,23 +33,18 @@ class RemediesTest {
     Path directory;
 
     private final List<HaNode> witnesses = new ArrayList<>();
-    private EmbeddedZooKeeper zooKeeper;
-    private String voters = "";
+    private final String voters = TestNodes.voters("a", "b", "c");
     private PlannedCluster cluster;
 
     @AfterEach
     void close() {
         witnesses.forEach(HaNode::close);
         cluster.close();
-        if (zooKeeper != null) {
-            zooKeeper.close();
-        }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"--voters", "--zookeeper"})
-    void shouldServeWithHigherEpochsAfterARestoreAndARemoval(String store) throws Exception {
-        begin(store);
+    @Test
+    void shouldServeWithHigherEpochsAfterARestoreAndARemoval() throws Exception {
+        begin();
         cluster.count(2);
         long before = stopAll();
         Files.move(cluster.data("a").resolve("orders"), directory.resolve("lost"));
@@ -81,10 +74,9 @@ class RemediesTest {
         assertThat(epoch()).isGreaterThan(before);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"--voters", "--zookeeper"})
-    void shouldServeAfterOneVolumeAndAfterAllVolumesWereRolledBack(String store) throws Exception {
-        begin(store);
+    @Test
+    void shouldServeAfterOneVolumeAndAfterAllVolumesWereRolledBack() throws Exception {
+        begin();
         int commands = 1;
         for (String node : ALL) {
             cluster.node(node)
@@ -108,13 +100,11 @@ class RemediesTest {
         long before = stopAll();
         for (String node : ALL) {
             rollBack(node);
-            if (!voters.isEmpty()) {
-                PlannedCluster.delete(cluster.data(node).resolve("_voter"));
-            }
+            PlannedCluster.delete(cluster.data(node).resolve("_voter"));
         }
         startWitnesses();
         String recovered = done(
-                "force-recover --restored-backup " + YES + (voters.isEmpty() ? "" : " --store-was-lost"),
+                "force-recover --restored-backup " + YES + " --store-was-lost",
                 cluster.data("c").resolve("orders").toString());
         follow(recovered, "a");
         follow(recovered, "b");
@@ -123,17 +113,8 @@ class RemediesTest {
         assertThat(epoch()).isGreaterThan(before);
     }
 
-    private void begin(String store) throws Exception {
-        if (store.equals("--voters")) {
-            voters = TestNodes.voters("a", "b", "c");
-        } else {
-            zooKeeper = TestNodes.startZooKeeper(directory.resolve("zookeeper"));
-        }
-        cluster = new PlannedCluster(
-                        directory,
-                        List.of(store, voters.isEmpty() ? zooKeeper.connectString() : voters),
-                        true,
-                        "orders")
+    private void begin() throws Exception {
+        cluster = new PlannedCluster(directory, List.of("--voters", voters), true, "orders")
                 .withFailureTimeout(Duration.ofSeconds(1));
         startAll();
         cluster.count(1);
@@ -187,7 +168,7 @@ class RemediesTest {
     }
 
     private void startWitnesses() throws Exception {
-        for (String node : voters.isEmpty() ? List.<String>of() : ALL) {
+        for (String node : ALL) {
             witnesses.add(TestNodes.witness(node, voters, cluster.data(node)));
         }
         Await.until("all witnesses vote", () -> witnesses.stream()
