@@ -91,6 +91,7 @@ final class Admin {
                 yield ExitCode.DONE;
             }
             case "log verify" -> new LogCommands(arguments, output).verify(directory(name, more));
+            case "log lost" -> new LostCommand(arguments, output).run(directory(name, more));
             case "log dump" -> new LogCommands(arguments, output).dump(directory(name, more));
             case "recover" -> new RecoverCommand(arguments, output, in).recover();
             case "store move" -> new RecoverCommand(arguments, output, in).move();
@@ -134,6 +135,7 @@ final class Admin {
             }
         }
         GroupId group = name.equals("drain")
+                        || SharedCommands.has(name)
                         || name.startsWith("drills ")
                         || name.startsWith("site ")
                         || (name.equals("status") && !arguments.has("--group"))
@@ -146,6 +148,8 @@ final class Admin {
                 DrainCommand drain = new DrainCommand(access);
                 NodeId node = drained(more, arguments);
                 return arguments.has("--resume") ? drain.resume(node, output) : drain.drain(node, output);
+            } else if (SharedCommands.has(name)) {
+                return SharedCommands.run(name, arguments, output, access);
             } else if (name.startsWith("drills ")) {
                 return new DrillCommands(arguments, output, access).drills(name.substring("drills ".length()));
             } else if (name.startsWith("site ")) {

@@ -47,7 +47,11 @@ record CommandOption(String name, String label, String description, boolean requ
         if (name.isEmpty()) {
             boolean isList = label.endsWith("...");
             command.addPositional(PositionalParamSpec.builder()
-                    .index(isList ? "0..*" : "0")
+                    .index(
+                            isList
+                                    ? "0..*"
+                                    : String.valueOf(
+                                            command.positionalParameters().size()))
                     .arity(isList ? "0..*" : "0..1")
                     .hideParamSyntax(true)
                     .paramLabel(label)

@@ -86,6 +86,25 @@ final class Commands {
                             + " disposable instances in --database; default: the one that the nodes have published"),
             of(Archives.KEYS, "FILE", "for an encrypted archive: one line NAME:KEY for each key"));
 
+    private static final CommandOption SEARCH =
+            of("--search", "TEXT", "only entries that contain this text, in a name, a key or a value");
+
+    private static final List<CommandOption> SHARED = all(
+            List.of(
+                    of("--group", NAME, "that of the shared state; default: shared, or the only group"),
+                    of("--node", NODE, "reads this node's copy, which needs no leader and may be behind")),
+            CLUSTER);
+
+    private static final List<CommandOption> PAGE = all(
+            List.of(
+                    of("--prefix", "TEXT", "only names or keys that begin with it"),
+                    of("--after", NAME, "the last name or key of the previous page"),
+                    of("--limit", "N", "the most items of the page; default: " + SharedCommands.USUAL_LIMIT)),
+            SHARED);
+
+    private static final String ESCAPES = "Control characters and binary parts are shown as escapes such as \\n and"
+            + " \\xff, and names and keys are typed in the same way.";
+
     static final List<Command> ALL = List.of(
             new Command(
                     "status",
@@ -262,6 +281,29 @@ final class Commands {
                     "Asks the leader. It is refused for a node that was not removed: that one may come as it is.",
                     all(List.of(GROUP, required("--node", NODE, "the node to admit")), CLUSTER)),
             new Command(
+                    "map list",
+                    "lists the shared maps, or the entries of one",
+                    "One page, in the order of the names or keys, with the beginning of each value. " + ESCAPES,
+                    all(List.of(word("[MAP]", "lists its entries")), PAGE)),
+            new Command(
+                    "map get",
+                    "prints one value of a shared map",
+                    "Exit code 1 says that there is none. With --json, it is exact: in 'value' if it is UTF-8, and"
+                            + " otherwise in 'hex'. " + ESCAPES,
+                    all(List.of(word("MAP", "name of the map"), word("KEY", "the key")), SHARED)),
+            new Command("counter list", "lists the shared counters", "Those that are 0 are left out.", PAGE),
+            new Command(
+                    "lock list",
+                    "shows who holds each shared lock, since when, and who waits",
+                    "Waiting nodes are in the order in which they get the lock.",
+                    PAGE),
+            new Command(
+                    "log lost",
+                    "shows the commands that a take-over of another site or a recovery has lost",
+                    "Reads the logs that a node has set aside in GROUP/left-N; the node may run. Commands of shared"
+                            + " state are shown as keys and values, and others as text. " + ESCAPES,
+                    List.of(word(DIRECTORY, "data directory of the node, or a directory below it"), SEARCH)),
+            new Command(
                     "log verify",
                     "reads a stopped node's log and checks every record",
                     "Changes nothing. Exit code 1 says that it is damaged, and the message where.",
@@ -277,6 +319,8 @@ final class Commands {
                                     STOPPED,
                                     of("--from", "N", "index of the first entry; default: where the log begins"),
                                     of("--to", "N", "index of the last entry; default: where the log ends"),
+                                    flag("--text", "adds the entries as text, or as keys and values for shared state"),
+                                    SEARCH,
                                     flag("--payload", "adds the bytes of the entries in hexadecimal")),
                             CLUSTER)),
             new Command(

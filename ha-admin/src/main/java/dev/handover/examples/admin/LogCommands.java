@@ -16,11 +16,13 @@ final class LogCommands {
 
     private final Arguments arguments;
     private final Output output;
+    private final String searched;
     private boolean isFirst = true;
 
     LogCommands(Arguments arguments, Output output) {
         this.arguments = arguments;
         this.output = output;
+        searched = Payload.searched(arguments);
     }
 
     ExitCode verify(Path directory) throws IOException {
@@ -93,6 +95,11 @@ final class LogCommands {
         long next = first;
         while (next <= last) {
             for (LogEntry entry : log.entries(next, last, BATCH_BYTES)) {
+                next = entry.index() + 1;
+                Payload payload = arguments.has("--text") || !searched.isEmpty() ? new Payload(entry.payload()) : null;
+                if (payload != null && !payload.contains(searched)) {
+                    continue;
+                }
                 Answer answer = new Answer()
                         .with("index", entry.index())
                         .with("epoch", entry.epoch())
@@ -107,8 +114,10 @@ final class LogCommands {
                 if (skipped.contains(entry.index(), entry.epoch())) {
                     answer.with("skipped", true);
                 }
+                if (payload != null) {
+                    answer.withAll(output.isJson() ? payload.fields() : new Answer().with("text", payload.words()));
+                }
                 item(answer);
-                next = entry.index() + 1;
             }
         }
     }

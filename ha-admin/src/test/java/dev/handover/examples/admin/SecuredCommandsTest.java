@@ -20,6 +20,7 @@ import dev.handover.replication.storage.StorageOptions;
 import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Hello;
 import dev.handover.replication.transport.TransportListener;
+import dev.handover.shared.internal.inspection.Question;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -99,9 +100,16 @@ class SecuredCommandsTest {
                         "", "status", "--zookeeper", zooKeeper.connectString(), "--tls-key", "ha-admin.key");
                 assertThat(half.err()).contains("--tls-certificate is missing");
 
+                String maps = new Question(Question.Subject.MAPS, "", "", null, 1, 0, true).encode();
                 try (NettyTransport b =
                         NettyTransport.builder("127.0.0.1", 0).tls(tls("b")).build()) {
-                    assertThat(ask(b, transport)).contains("node b may not ask for this");
+                    assertThat(ask(b, transport, new AdminRequest(1, AdminVerb.TRANSFER, "")))
+                            .contains("node b may not ask for this");
+                }
+                try (NettyTransport b =
+                        NettyTransport.builder("127.0.0.1", 0).tls(tls("b")).build()) {
+                    assertThat(ask(b, transport, new AdminRequest(1, AdminVerb.STATUS, maps)))
+                            .contains("node b may not ask for this");
                 }
                 assertThat(log.status().role().leads()).isTrue();
             }
@@ -149,8 +157,8 @@ class SecuredCommandsTest {
         assertThatThrownBy(() -> tls("x")).hasMessageContaining("x.crt cannot be read");
     }
 
-    /** What a node is told that asks for a transfer. */
-    private static String ask(NettyTransport b, NettyTransport a) throws Exception {
+    /** Returns the answer to a node that sends an operator's request. */
+    private static String ask(NettyTransport b, NettyTransport a, AdminRequest request) throws Exception {
         NodeId self = NodeId.of("b");
         NodeId other = NodeId.of("a");
         CompletableFuture<Void> connected = new CompletableFuture<>();
@@ -198,10 +206,7 @@ class SecuredCommandsTest {
         });
         b.connectTo(Map.of(other, a.address()));
         connected.get(20, TimeUnit.SECONDS);
-        b.send(
-                other,
-                new Envelope(
-                        GROUP, new ReplicaId(self, UUID.randomUUID()), new AdminRequest(1, AdminVerb.TRANSFER, "")));
+        b.send(other, new Envelope(GROUP, new ReplicaId(self, UUID.randomUUID()), request));
         return answer.get(20, TimeUnit.SECONDS);
     }
 }

@@ -326,7 +326,7 @@ public sealed interface Message {
 
     /** What an operator can request from one replica. */
     enum AdminVerb {
-        /** Report the current state. */
+        /** Report the current state. With an argument, report a page of a shared state instead. */
         STATUS,
         /** Transfer the leadership to the node that the argument names, or to the best one if it is empty (R18). */
         TRANSFER,

@@ -72,14 +72,14 @@ public final class LeftLogs {
                 : null;
     }
 
+    /** {@code ha-admin log lost} reads the range of lost entries from this text. */
     private static String text(RecoveredReplica log, long parting) {
         String only = parting < 0
-                ? "Its last entries may exist only here; compare them with 'ha-admin log dump'"
+                ? "Its last entries may exist only here; 'ha-admin log lost DIRECTORY' shows them"
                 : parting >= log.lastIndex()
                         ? "The other site had all its entries"
                         : "The entries " + (parting + 1) + " to " + log.lastIndex() + " exist only here, and may have"
-                                + " been acknowledged; 'ha-admin log dump . --from " + (parting + 1)
-                                + " --payload' shows them, in the directory of why.txt";
+                                + " been acknowledged; 'ha-admin log lost DIRECTORY' shows them, with the node's data directory";
         return "This site gave way to the other one. This log of lineage " + log.lineage() + " ends at entry "
                 + log.lastIndex() + ". " + only;
     }

@@ -161,7 +161,8 @@ public final class ReplacedHistory {
         return newer == null || !Succession.replaces(newer, own)
                 ? null
                 : "'ha-admin recover' has replaced the history of this log, which ends at entry "
-                        + log.recovered().lastIndex() + ". Its last entries may exist only here; 'ha-admin log dump'"
+                        + log.recovered().lastIndex()
+                        + ". Its last entries may exist only here; 'ha-admin log lost DIRECTORY'"
                         + " shows them";
     }
 

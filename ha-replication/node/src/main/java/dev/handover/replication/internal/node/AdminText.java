@@ -12,9 +12,14 @@ public final class AdminText {
 
     private AdminText() {}
 
+    /** Returns the size in bytes up to which an answer is not cut. */
+    static int limit(int maxMessageBytes) {
+        return Math.min(MOST_BYTES, maxMessageBytes);
+    }
+
     /** Returns the text, with its long lines cut if it is too large. All lines stay, because tools parse them. */
     public static String fitted(String text, int maxMessageBytes) {
-        int limit = Math.min(MOST_BYTES, maxMessageBytes);
+        int limit = limit(maxMessageBytes);
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;
         if (bytes <= limit) {
             return text;

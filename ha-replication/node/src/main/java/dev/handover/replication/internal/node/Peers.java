@@ -114,6 +114,7 @@ public final class Peers implements TransportListener {
 
     private final NodeRuntime node;
     private final AdminRequests desk;
+    private final Inspections inspections;
     private final VoterLink voters;
     private final HistorySearch histories;
     private final @Nullable SitePeers site;
@@ -138,6 +139,7 @@ public final class Peers implements TransportListener {
         this.node = node;
         incarnation = node.membership().replaced().newIncarnation();
         desk = new AdminRequests(node);
+        inspections = new Inspections(node, node::replica);
         site = node.sitePeers();
         voters = new VoterLink(node.configurationStore(), node.self(), node.transport(), node::replicas);
         histories = new HistorySearch(
@@ -498,7 +500,11 @@ public final class Peers implements TransportListener {
             return; // it may belong to another cluster
         }
         if (message instanceof Message.AdminRequest request) {
-            desk.received(envelope, request);
+            if (Inspections.isFor(envelope, request)) {
+                inspections.received(envelope, request);
+            } else {
+                desk.received(envelope, request);
+            }
             return;
         }
         if (envelope.from().node().isTool()) {

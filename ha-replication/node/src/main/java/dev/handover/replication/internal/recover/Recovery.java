@@ -193,7 +193,7 @@ public final class Recovery {
             session.foundVoters(registers, family(files), generation);
         }
         String why = "'ha-admin recover' has replaced the history of this log at " + environment.now()
-                + ". 'ha-admin log dump' shows its entries";
+                + ". 'ha-admin log lost DIRECTORY' shows its entries";
         session.hosts.order(Step.LEAVE, left(session, sources), List.of(), why);
     }
 
