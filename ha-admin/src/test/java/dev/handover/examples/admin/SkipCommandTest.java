@@ -132,15 +132,15 @@ class SkipCommandTest {
                 .isInstanceOf(ExecutionException.class);
         Await.until("both stop", () -> logs.values().stream()
                 .allMatch(log -> log.status().role() == Role.FAULTED));
-        Matcher index = Pattern.compile("ha-admin log skip --group g --index (\\d+)")
+        Matcher index = Pattern.compile("ha-admin (log skip --group g --index (\\d+) --address [0-9.:]+)")
                 .matcher(String.valueOf(logs.get("a").status().fault()));
         assertThat(index.find()).isTrue();
-        long poison = Long.parseLong(index.group(1));
+        long poison = Long.parseLong(index.group(2));
 
         Ran unconfirmed = skip("yes", poison);
         assertThat(unconfirmed.code()).isEqualTo(Admin.REFUSED);
         assertThat(unconfirmed.err()).contains("'yes' is not the group's name");
-        Ran done = skip("g", poison);
+        Ran done = Ran.command("g\n", index.group(1).split(" ", -1));
         assertThat(done.err()).contains("Restart all nodes of the group");
         assertThat(done.code()).isEqualTo(Admin.OK);
         assertThat(done.out()).contains("skipped entry at index " + poison);

@@ -73,7 +73,7 @@ class VotersTest extends VotersFixture {
         log.awaitLeader(LIMIT).thenCompose(leader -> log.submit(new byte[1]));
         Await.until("it has stopped itself", () -> log.status().fault() != null);
         assertThat(log.status().fault())
-                .containsPattern("ha-admin log skip --group orders --index \\d+ --voters a=memory:97$");
+                .containsPattern("ha-admin log skip --group orders --index \\d+ --address memory:97$");
     }
 
     @Test

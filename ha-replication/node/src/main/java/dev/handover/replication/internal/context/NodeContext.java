@@ -76,6 +76,16 @@ public interface NodeContext {
     /** Returns how messages for operators name the configuration store. */
     StoreDescription store();
 
+    /** Returns the shortest options with which {@code ha-admin} reaches the cluster while this node runs. */
+    default String toolOptions() {
+        String store = store().option();
+        String host = address().getHostString();
+        return store.startsWith("--database ")
+                ? store
+                : "--address " + (host.contains(":") ? "[" + host + "]" : host) + ":"
+                        + address().getPort();
+    }
+
     /** Returns why the configuration store does not answer; empty if it does. */
     String storeTrouble();
 

@@ -449,7 +449,7 @@ public final class GroupApplier {
                         + " If every replica stops at this entry and the state machine cannot be corrected soon, "
                         + "have the group skip it:"
                         + " ha-admin log skip --group " + replica.group() + " --index " + entry.index()
-                        + " " + replica.node().store().option(),
+                        + " " + replica.node().toolOptions(),
                 e);
     }
 

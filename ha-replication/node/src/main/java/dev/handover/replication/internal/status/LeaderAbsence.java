@@ -98,7 +98,7 @@ final class LeaderAbsence {
             return "It has not begun on this node (" + replica.situation() + ")";
         }
         return awaited.isEmpty()
-                ? "Check with 'ha-admin status " + replica.node().store().option()
+                ? "Check with 'ha-admin status " + replica.node().toolOptions()
                         + "' that the in-sync replicas run, have not stopped themselves, and reach each other"
                 : awaited;
     }
