@@ -27,6 +27,7 @@ import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -245,9 +246,13 @@ final class Hosts implements AutoCloseable {
 
     /** Types the command on each host, with its node and directory, and answers 'yes' if it asks. */
     List<Ran> typeOnEach(List<String> names, List<String> command) throws Exception {
+        return typeOnEach(names, name -> command);
+    }
+
+    List<Ran> typeOnEach(List<String> names, Function<String, List<String>> commands) throws Exception {
         List<FutureTask<Ran>> runs = new ArrayList<>();
         for (String name : names) {
-            List<String> own = command.stream()
+            List<String> own = commands.apply(name).stream()
                     .map(word -> word.matches("[abc]=/.*") ? name + "=" + data(name) : word)
                     .toList();
             FutureTask<Ran> run = new FutureTask<>(() -> type("yes\n", own, "--wait", "60"));

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -181,6 +182,68 @@ class RecoverTest {
             hosts.start("a", "b", "c");
             hosts.count(3);
             assertThat(hosts.epoch()).isLessThan(100);
+        }
+    }
+
+    @Test
+    void shouldTakeBackALostNodeOfADatabaseWithoutARestart() throws Exception {
+        try (Hosts hosts = started(Hosts.Kind.DATABASE, false)) {
+            hosts.stop("a");
+            hosts.count(2);
+            hosts.stop();
+
+            Ran ran = hosts.type("yes\n", hosts.command("recover"), "--lost", "b,c");
+            assertDone(List.of(ran));
+            assertThat(ran.err()).contains("continues from node a", "Lost: at least");
+            hosts.start("c", "b", "a");
+            hosts.count(2);
+            assertThat(hosts.data("c").resolve("g/left-1/why.txt")).content().contains("may exist only here");
+        }
+    }
+
+    @Test
+    void shouldMeetOverTlsAndOnlyForTheSameCommand() throws Exception {
+        try (Hosts hosts = started(Hosts.Kind.VOTERS, false)) {
+            hosts.stop();
+            TestNodes.makeCertificates(directory, "ha-admin").succeed();
+            List<String> command = hosts.command("recover");
+            command.addAll(List.of(
+                    "--rolled-back",
+                    "--lost=c",
+                    "--tls-certificate=" + directory.resolve("ha-admin.crt"),
+                    "--tls-key=" + directory.resolve("ha-admin.key"),
+                    "--tls-trust=" + directory.resolve("ca.crt")));
+            List<String> dry =
+                    Stream.concat(command.stream(), Stream.of("--dry-run")).toList();
+
+            assertThat(hosts.typeOnEach(List.of("a", "b"), node -> node.equals("b") ? dry : command))
+                    .allSatisfy(ran -> assertThat(ran.err()).contains("Run the same command on all hosts"));
+            assertThat(hosts.data("a").resolve("_voter/replaced-1")).doesNotExist();
+            assertDone(hosts.typeOnEach(List.of("a", "b"), command));
+            hosts.start("b", "a");
+            hosts.count(2);
+        }
+    }
+
+    @Test
+    void shouldAskWhichOfTwoUnrelatedHistoriesToUse() throws Exception {
+        try (Hosts hosts = started(Hosts.Kind.DATABASE, false)) {
+            hosts.count(2);
+            hosts.stop();
+            hosts.loseStore();
+            hosts.takeDisk("b");
+            hosts.start("b"); // begins the group again, because nothing tells it otherwise
+            hosts.count(1);
+            hosts.stop();
+            List<String> command = hosts.command("recover");
+            command.addAll(List.of(hosts.data("b").toString(), "--yes"));
+
+            Ran asked = hosts.type("", command);
+            assertRefused(asked, "belong to different histories", "--lineage");
+            String lineage = asked.err().replaceFirst("(?s).* (\\S+) on node a .*", "$1");
+            assertDone(List.of(hosts.type("", command, "--lineage", lineage)));
+            hosts.start("a", "b", "c");
+            hosts.count(3);
         }
     }
 

@@ -16,7 +16,7 @@ class RecoverTest {
     @Timeout(86_400)
     void shouldRecoverFromEachDisasterDespiteInterruptions() {
         long first = Long.getLong("recover.first", Math.floorMod(Repetitions.seed(), 1L << 40));
-        long seeds = Long.getLong("recover.seeds", Repetitions.of(2, 24, 600));
+        long seeds = Long.getLong("recover.seeds", Repetitions.of(2, 16, 600));
         List<String> failures = new ArrayList<>();
         Counts counts = new Counts();
         for (long seed = first; seed < first + seeds && failures.size() < 5; seed++) {

@@ -2,6 +2,7 @@ package dev.handover.replication.voters;
 
 import dev.handover.NodeId;
 import dev.handover.internal.Environment;
+import dev.handover.replication.recovery.internal.RecoverLine;
 import dev.handover.replication.register.RegisterCodec;
 import dev.handover.replication.register.RegisterMessage;
 import java.util.List;
@@ -128,7 +129,7 @@ final class Switchboard implements ClusterGate.Listener {
     public void replaced(List<NodeId> voters) {
         link.replaced("The voters " + voters + " have another history than this node: they have lost their files"
                 + " and were founded again, or their addresses now belong to another cluster. Two leaders must not"
-                + " serve, so this replica has stopped itself. Its data is unchanged. Check the voters setting, and"
-                + " see \"Most voters are lost for good\" in docs/voters.md");
+                + " serve, so this replica has stopped itself. Its data is unchanged. Check the voters setting. If"
+                + " 'ha-admin recover' has run without this node, restart it. Otherwise " + RecoverLine.ADVICE);
     }
 }

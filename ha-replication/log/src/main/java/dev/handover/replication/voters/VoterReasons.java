@@ -17,7 +17,8 @@ final class VoterReasons {
     static final String NOT_GIVEN = "is not in the list that was given (--voters), so it was not asked";
 
     static final String OTHER_CLUSTER = "belongs to a cluster that was founded separately. If the address is wrong,"
-            + " correct the setting. Otherwise see \"Two clusters with one list\" in docs/voters.md";
+            + " correct the setting. After 'ha-admin recover', restart the nodes that it has not seen. Otherwise see"
+            + " \"Two clusters with one list\" in docs/voters.md";
 
     private VoterReasons() {}
 

@@ -14,13 +14,19 @@ import java.util.UUID;
 /** Carries out orders on the data directories that this process is shown. Not thread-safe. */
 final class Host implements Closeable {
     private final UUID id;
+    private final String purpose;
     private final RecoverySettings settings;
     private final Operator operator;
     private final Map<NodeId, NodeDirectory> directories = new TreeMap<>();
     /** Whether an order has changed something since the directories were read. */
     private boolean isChanged;
 
-    Host(RecoverySettings settings, Operator operator) {
+    /** @param command its name, with the options that must be the same on all hosts */
+    Host(RecoverySettings settings, Operator operator, String command) {
+        purpose = command
+                + (settings.voters() == null
+                        ? ""
+                        : " with the voters " + settings.voters().addresses().keySet());
         this.settings = settings;
         this.operator = operator;
         id = settings.environment().randomUuid();
@@ -29,6 +35,11 @@ final class Host implements Closeable {
 
     UUID id() {
         return id;
+    }
+
+    /** Returns what this process was started for, in words. */
+    String purpose() {
+        return purpose;
     }
 
     List<NodeId> nodes() {
@@ -53,7 +64,10 @@ final class Host implements Closeable {
 
     /** Returns the surveys that the order asks for. */
     List<Survey> carryOut(Order order) throws IOException {
-        if (order.step() == Order.Step.LOOK && isChanged) {
+        if (order.step() == Order.Step.LOOK && !order.text().equals(purpose)) {
+            throw new RefusalException("it runs " + purpose + ", and the first host " + order.text()
+                    + ". Run the same command on all hosts");
+        } else if (order.step() == Order.Step.LOOK && isChanged) {
             open();
         }
         isChanged |= order.step() != Order.Step.LOOK;

@@ -23,7 +23,7 @@ record Order(
         List<VoterRecord> registers,
         String text) {
     enum Step {
-        /** Describes the directories. */
+        /** Describes the directories, if the text is the purpose of this host's command, too. */
         LOOK,
         /** Restores the history of each item from the archive in the text, beside the node's logs. */
         RESTORE,

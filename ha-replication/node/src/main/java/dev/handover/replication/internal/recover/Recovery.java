@@ -62,7 +62,12 @@ public final class Recovery {
      */
     public static Result run(RecoverySettings settings, RecoveryChoices choices, Operator operator) throws IOException {
         Recovery recovery = new Recovery(settings, choices);
-        String text = Session.run(settings, operator, recovery.needed(operator), recovery::decide);
+        String text = Session.run(
+                settings,
+                operator,
+                choices.dryRun() ? "'recover --dry-run'" : "'recover'",
+                recovery.needed(operator),
+                recovery::decide);
         return new Result(recovery.plans.stream().map(GroupPlan::outcome).toList(), text);
     }
 
@@ -76,7 +81,7 @@ public final class Recovery {
         if (nodes.isEmpty()
                 && settings.directories().size() == 1
                 && settings.lost().isEmpty()) {
-            try (Host host = new Host(settings, operator)) {
+            try (Host host = new Host(settings, operator, "'recover'")) {
                 host.open(); // a node that runs is the more important reason
             }
             throw new RefusalException(service.description().name() + " knows no nodes of this cluster. If its data is"

@@ -192,7 +192,7 @@ final class RunningNodes {
             return "";
         }
         return without.isEmpty()
-                ? "The cluster works: each group has a leader, so there is nothing to recover. "
+                ? "The cluster works: each group has a leader, so it needs no recovery. "
                 : "The groups " + without + " have no leader. ";
     }
 

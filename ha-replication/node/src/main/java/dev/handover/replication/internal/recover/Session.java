@@ -41,12 +41,14 @@ final class Session {
     /**
      * Runs the command on this host, and returns its result in words.
      *
+     * @param command its name, with the options that must be the same on all hosts
      * @param needed the nodes whose directories are needed at least. The process that has the first one decides
      */
-    static String run(RecoverySettings settings, Operator operator, SortedSet<NodeId> needed, Decision decision)
+    static String run(
+            RecoverySettings settings, Operator operator, String command, SortedSet<NodeId> needed, Decision decision)
             throws IOException {
         NodeId first = needed.first();
-        try (Host host = new Host(settings, operator)) {
+        try (Host host = new Host(settings, operator, command)) {
             host.open();
             if (!settings.directories().containsKey(first)) {
                 try (Board board = board(settings, operator, first, false)) {

@@ -32,7 +32,8 @@ public final class StoreMove {
      * @throws IOException if it has failed; the message says whether it has to be repeated
      */
     public static String run(RecoverySettings settings, boolean toVoters, Operator operator) throws IOException {
-        return Session.run(settings, operator, settings.votersLeft(), session -> {
+        String command = "'store move' " + (toVoters ? "to" : "from") + " voters";
+        return Session.run(settings, operator, command, settings.votersLeft(), session -> {
             session.checkNothingRuns();
             StoreMove move = new StoreMove(session);
             return toVoters ? move.toVoters() : move.fromVoters();
