@@ -34,17 +34,19 @@ final class Archives {
                 + ": write file:/mnt/backup, s3://bucket/prefix or database"));
     }
 
-    /** Does the same as {@link #open}, but returns an empty value if no archive is known. */
-    static Optional<ArchiveStore> find(Arguments arguments) throws IOException {
+    /** Does the same as {@link #open(Arguments)}, but returns an empty value if no archive is known. */
+    private static Optional<ArchiveStore> find(Arguments arguments) throws IOException {
         if (!arguments.has(OPTION) && Store.isNamed(arguments)) {
             lookUp(arguments);
         }
         String place = arguments.get(OPTION);
-        if (place == null) {
-            return Optional.empty();
-        }
+        return place == null ? Optional.empty() : Optional.of(open(place, arguments));
+    }
+
+    /** Opens the archive at a place, which may be the table in the database of these settings. */
+    static ArchiveStore open(String place, Arguments arguments) throws IOException {
         boolean isTable = place.equals(IN_DATABASE) || place.startsWith(PUBLISHED_TABLE);
-        return Optional.of(isTable ? Database.archive(arguments) : ArchiveStores.open(place));
+        return isTable ? Database.archive(arguments) : ArchiveStores.open(place);
     }
 
     private static void lookUp(Arguments arguments) throws IOException {

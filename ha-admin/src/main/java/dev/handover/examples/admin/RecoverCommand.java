@@ -3,7 +3,6 @@ package dev.handover.examples.admin;
 import dev.handover.NodeId;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.ArchiveStores;
 import dev.handover.archive.RestoreProgress;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.netty.NettyTransport;
@@ -56,7 +55,8 @@ final class RecoverCommand implements Operator {
     ExitCode recover() throws IOException, RefusedException {
         SortedMap<NodeId, Path> directories = directories();
         RecoveryChoices choices = new RecoveryChoices(
-                Objects.requireNonNullElse(arguments.get("--archive"), ""),
+                Objects.requireNonNullElse(
+                        arguments.get(arguments.has("--archive") ? "--archive" : Archives.OPTION), ""),
                 Objects.requireNonNullElse(arguments.get("--other-site"), ""),
                 list("--lineage").stream().map(UUID::fromString).toList(),
                 arguments.has("--node") ? NodeId.of(arguments.required("--node")) : null,
@@ -218,7 +218,7 @@ final class RecoverCommand implements Operator {
 
     @Override
     public ArchiveStore archive(String place) throws IOException {
-        return ArchiveStores.open(place);
+        return Archives.open(place, arguments);
     }
 
     @Override

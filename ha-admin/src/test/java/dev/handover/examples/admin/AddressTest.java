@@ -238,6 +238,22 @@ class AddressTest {
         assertThat(run("status --database " + url).err()).contains("choose one of [billing, orders]");
     }
 
+    @Test
+    void shouldRecoverWithTheVotersAndTheArchiveOfTheSettings() throws Exception {
+        String voters = TestNodes.voters("a");
+        join(TestNodes.voter("a", voters, directory.resolve("a"))).close();
+        String archive = "file:" + directory.resolve("unmounted");
+
+        Ran ran = Ran.with(
+                Map.of("HA_ADMIN_VOTERS", voters, "HA_ADMIN_STORE", archive),
+                "",
+                "recover",
+                "--dry-run",
+                directory.resolve("a").toString());
+
+        assertThat(ran.err()).contains("the archive " + archive + " cannot be read");
+    }
+
     private HaNode secured(String name, String certificate, TlsOptions.PeerCheck check) throws Exception {
         TlsOptions tls = TlsOptions.pem(
                 directory.resolve(certificate + ".crt"),
