@@ -38,7 +38,10 @@ import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 
-/** The operations page of the actuator in Debian's chromium: it is told of changes, and has buttons for somebody whom the application knows. */
+/**
+ * The operations page of the actuator in Debian's chromium: it is told of changes, and has buttons for somebody whom
+ * the application knows.
+ */
 @Timeout(120)
 class ActuatorPageIT {
     private static final Path CHROMIUM = Path.of("/usr/bin/chromium");
@@ -103,7 +106,7 @@ class ActuatorPageIT {
         });
         page.onRequest(request -> asked.add(request.url().replaceFirst(".*/", "")));
         int port = ((WebServerApplicationContext) application).getWebServer().getPort();
-        page.navigate("http://127.0.0.1:" + port + "/actuator/handover/page");
+        page.navigate("http://127.0.0.1:" + port + "/actuator/handover/page#groups");
         return page;
     }
 

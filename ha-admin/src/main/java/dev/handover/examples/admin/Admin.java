@@ -122,6 +122,9 @@ final class Admin {
                 return RisksCommand.run(store, output);
             }
         }
+        if (name.equals("status") && !arguments.has("--group")) {
+            return StatusCommand.all(arguments, output);
+        }
         if (name.equals("plan")) {
             try (ConfigurationStore store = Store.connect(arguments)) {
                 return PlanCommand.run(arguments, store, output);
@@ -138,7 +141,6 @@ final class Admin {
                         || SharedCommands.has(name)
                         || name.startsWith("drills ")
                         || name.startsWith("site ")
-                        || (name.equals("status") && !arguments.has("--group"))
                 ? null
                 : GroupId.of(arguments.required("--group"));
         Nodes.Security security = Nodes.Security.of(arguments);
@@ -154,9 +156,9 @@ final class Admin {
                 return new DrillCommands(arguments, output, access).drills(name.substring("drills ".length()));
             } else if (name.startsWith("site ")) {
                 return SiteCommands.run(name.substring("site ".length()), arguments, output, in, access);
-            } else if (group == null) {
-                return new StatusCommand(access).all(output);
-            } else if (name.equals("status")) {
+            }
+            Objects.requireNonNull(group, "group");
+            if (name.equals("status")) {
                 return new StatusCommand(access).one(group, output);
             } else if (name.equals("drill")) {
                 return new DrillCommands(arguments, output, access).drill(group);

@@ -23,8 +23,7 @@ final class SiteProblems {
         if (follows && replicas.isEmpty()) {
             return List.of("no node of this site runs with the group, so nothing is copied from the other site");
         }
-        boolean hasOtherSite = follows
-                || replicas.stream().anyMatch(each -> !each.field("site").isEmpty());
+        boolean hasOtherSite = hasOtherSite(follows, replicas);
         Map<String, List<NodeId>> causes = new LinkedHashMap<>();
         for (Status replica : replicas) {
             String cause = hasOtherSite && replica.field("fault").isEmpty() ? cause(replica, follows) : "";
@@ -39,7 +38,12 @@ final class SiteProblems {
                 .toList();
     }
 
-    private static String cause(Status replica, boolean follows) {
+    static boolean hasOtherSite(boolean follows, List<Status> replicas) {
+        return follows || replicas.stream().anyMatch(each -> !each.field("site").isEmpty());
+    }
+
+    /** Returns what keeps one replica of a cluster with two sites from copying or being copied; empty if nothing. */
+    static String cause(Status replica, boolean follows) {
         String silence = replica.problem();
         if (silence != null) {
             return follows ? silence : "";

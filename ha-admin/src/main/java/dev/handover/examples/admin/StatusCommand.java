@@ -12,6 +12,8 @@ import dev.handover.coordination.Member;
 import dev.handover.coordination.StoreDescription;
 import dev.handover.coordination.VoterStatus;
 import dev.handover.examples.admin.Nodes.Status;
+import dev.handover.ops.OpsVerdict;
+import dev.handover.ops.internal.verdict.Verdicts;
 import dev.handover.replication.internal.values.ReplicaLimits;
 import dev.handover.replication.recovery.MovedGroup;
 import dev.handover.replication.recovery.SkippedEntries;
@@ -55,19 +57,47 @@ final class StatusCommand {
     private final ConfigurationStore store;
     private final Nodes.Access access;
 
+    /** The nodes that were announced at the last look. */
+    private List<Member> members = List.of();
+
     StatusCommand(Nodes.Access access) {
         this.access = access;
         store = access.store();
     }
 
-    /** Shows all groups. */
-    ExitCode all(Output output) throws IOException {
+    /** Returns the verdict with which the status of all groups ends. */
+    OpsVerdict verdict() throws IOException {
+        ClusterVerdict cluster = new ClusterVerdict();
+        for (Seen one : settled(null).groups()) {
+            cluster.add(one.group(), one.stored(), one.replicas(), missing(one));
+        }
+        return cluster.form(store, members);
+    }
+
+    /** Shows all groups, and the verdict on the cluster. */
+    static ExitCode all(Arguments arguments, Output output) throws IOException {
+        Nodes.Security security = Nodes.Security.of(arguments);
+        try (ConfigurationStore store = Store.connect(arguments)) {
+            return new StatusCommand(new Nodes.Access(store, Nodes.cluster(arguments), security)).all(output);
+        } catch (IOException e) {
+            if (!output.isJson()) {
+                VerdictText.lines(Verdicts.withoutStore()).forEach(output::part);
+            }
+            throw e;
+        }
+    }
+
+    private ExitCode all(Output output) throws IOException {
         Settled settled = settled(null);
         List<Seen> seen = settled.groups();
         List<Answer> groups = new ArrayList<>();
+        ClusterVerdict cluster = new ClusterVerdict();
         for (Seen one : seen) {
-            groups.add(describe(one));
+            List<NodeId> missing = missing(one);
+            groups.add(describe(one, missing));
+            cluster.add(one.group(), one.stored(), one.replicas(), missing);
         }
+        OpsVerdict verdict = cluster.form(store, members);
         List<String> problems = new ArrayList<>();
         if (seen.isEmpty()) {
             problems.add("no group is stored there; check " + Store.options(store));
@@ -85,12 +115,17 @@ final class StatusCommand {
             output.print(new Answer()
                     .with("groups", groups)
                     .with("problems", problems)
-                    .withAll(ofCluster));
+                    .withAll(ofCluster)
+                    .with("verdict", VerdictText.fields(verdict)));
         } else {
             if (!ofCluster.isEmpty()) {
                 groups.add(ofCluster);
             }
             output.print("groups", groups);
+            if (!groups.isEmpty()) {
+                output.part("");
+            }
+            VerdictText.lines(verdict).forEach(output::part); // last, where a terminal shows it
         }
         problems.forEach(output::complain);
         return problems.isEmpty()
@@ -109,7 +144,7 @@ final class StatusCommand {
         if (!settled.voterProblem().isEmpty()) {
             seen.problems().add(settled.voterProblem());
         }
-        Answer answer = describe(seen);
+        Answer answer = describe(seen, missing(seen));
         settled.voters().ifPresent(voters -> answer.with("voters", describe(voters)));
         String stopped = stoppedActions();
         output.print(stopped.isEmpty() ? answer : answer.with(ACTIONS, stopped));
@@ -188,6 +223,7 @@ final class StatusCommand {
             } else {
                 groups.add(only);
             }
+            members = nodes.members();
             statuses = nodes.statuses(groups);
             clocks = Store.answer(
                     ClockCheck.read(
@@ -332,12 +368,12 @@ final class StatusCommand {
 
     // ---- output
 
-    private Answer describe(Seen seen) throws IOException {
+    private Answer describe(Seen seen, List<NodeId> missing) throws IOException {
         Answer answer = seen.stored() == null
                 ? new Answer().with("group", seen.group())
                 : Store.describe(seen.group(), seen.stored());
         if (seen.stored() != null) {
-            answer.with("missing", missing(seen, seen.stored()));
+            answer.with("missing", missing);
             List<String> skipped = Store.answer(SkippedEntries.read(store, seen.group(), seen.stored()), store)
                     .list();
             if (!skipped.isEmpty()) {
@@ -369,7 +405,11 @@ final class StatusCommand {
      * Returns the nodes that have started with the group, have not been removed from it, and are not in sync. On a site
      * that follows, a node counts as in sync if its copy is current.
      */
-    private List<NodeId> missing(Seen seen, Configuration stored) throws IOException {
+    private List<NodeId> missing(Seen seen) throws IOException {
+        Configuration stored = seen.stored();
+        if (stored == null) {
+            return List.of();
+        }
         List<NodeId> present = stored.followsOtherSite()
                 ? SiteProblems.current(seen.replicas())
                 : stored.inSync().stream().map(ReplicaId::node).toList();

@@ -75,7 +75,9 @@ class StatusCommandTest {
                     .contains("nobody is known to lead: a leads according to ZooKeeper, but ");
             Ran all = status();
             assertThat(all.code()).isEqualTo(Admin.PROBLEMS);
-            assertThat(all.out()).contains("problems: ", "nobody is known to lead: a ");
+            assertThat(all.out())
+                    .contains("problems: ", "nobody is known to lead: a ")
+                    .contains("Down. Group g does not serve.", "down: Node a is missing\n  Group g has no leader.");
         }
     }
 
@@ -141,6 +143,7 @@ class StatusCommandTest {
                 Ran behind = status("--group", "g", "--json");
                 assertThat(problems(behind)).anySatisfy(problem -> assertThat(problem)
                         .contains("ZooKeeper is behind its nodes: it says epoch " + old.epoch() + ", node "));
+                assertThat(status().out()).contains("critical: The configuration store is behind its nodes");
                 assertThat(behind.code()).isEqualTo(Admin.PROBLEMS);
             }
         }
@@ -164,6 +167,7 @@ class StatusCommandTest {
         zooKeeper.close();
         Ran away = Ran.command("", "status", "--zookeeper", connectString);
         assertThat(away.code()).isEqualTo(Admin.FAILED);
+        assertThat(away.out()).startsWith("Unknown. No group is known to serve.");
         assertThat(away.err())
                 .contains("ZooKeeper did not answer", "a group commits only while all of its in-sync nodes run");
     }

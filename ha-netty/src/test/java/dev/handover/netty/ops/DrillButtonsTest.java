@@ -78,7 +78,7 @@ class DrillButtonsTest {
             complaints.add("somebody's text was run: " + dialog.message());
             dialog.dismiss();
         });
-        page.navigate("http://127.0.0.1:" + server.address().getPort() + "/");
+        page.navigate("http://127.0.0.1:" + server.address().getPort() + "/#all");
     }
 
     @AfterEach

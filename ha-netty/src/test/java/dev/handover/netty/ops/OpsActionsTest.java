@@ -234,7 +234,7 @@ class OpsActionsTest {
             context.setDefaultTimeout(SOON_MILLIS);
             page = context.newPage();
             page.onPageError(complaints::add);
-            page.navigate("http://127.0.0.1:" + port + "/");
+            page.navigate("http://127.0.0.1:" + port + "/#all");
         }
 
         Locator card(String key) {

@@ -19,6 +19,7 @@ import dev.handover.ops.OpsItem;
 import dev.handover.ops.OpsLevel;
 import dev.handover.ops.OpsPage;
 import dev.handover.ops.OpsSnapshot;
+import dev.handover.ops.OpsVerdict;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -53,6 +54,8 @@ class PageAnswersTest {
     private HttpServer server;
     private Page page;
     private volatile Answer answer = exchange -> {};
+
+    private volatile OpsVerdict.State state = OpsVerdict.State.CRITICAL;
 
     private interface Answer {
         void to(HttpExchange exchange) throws IOException;
@@ -109,7 +112,7 @@ class PageAnswersTest {
                 : OpsPage.html().replaceFirst("<head>", "<head><meta name=\"handover-actions\" content=\"json\">");
     }
 
-    private static OpsSnapshot snapshot() {
+    private OpsSnapshot snapshot() {
         return new OpsSnapshot(
                 Instant.now(),
                 "a",
@@ -117,8 +120,20 @@ class PageAnswersTest {
                 List.of(),
                 List.of(),
                 List.of(),
-                List.of(new OpsItem("incidents", HOSTILE, OpsLevel.WARN, "open", new TreeMap<>(), "disk\n" + HOSTILE)),
-                List.of(new OpsAction("transfer", "orders", List.of("b"), "gives the leadership away")));
+                List.of(new OpsItem(
+                        "incidents",
+                        HOSTILE,
+                        OpsLevel.WARN,
+                        "open",
+                        new TreeMap<>(Map.of("age of the copy ms", 87_700.0)),
+                        "disk\n" + HOSTILE)),
+                List.of(new OpsAction("transfer", "orders", List.of("b"), "gives the leadership away")),
+                0,
+                new OpsVerdict(
+                        HOSTILE,
+                        List.of(new OpsVerdict.Problem(state, HOSTILE, HOSTILE, HOSTILE, HOSTILE, HOSTILE)),
+                        List.of(new OpsVerdict.Node(
+                                "a", "up", true, HOSTILE, new TreeMap<>(Map.of("leads", List.of("g".repeat(64))))))));
     }
 
     private static void answer(HttpExchange exchange, int status, String type, String body) throws IOException {
@@ -154,6 +169,7 @@ class PageAnswersTest {
         page.onPageError(errors::add);
         for (String kind : List.of("form", "json")) {
             page.navigate("http://127.0.0.1:" + server.getAddress().getPort() + "/" + kind + "/");
+            page.locator("button[data-topic='actions']").click();
             page.locator("button[data-action='transfer']").click();
             page.locator("#confirm").fill("orders");
             page.locator("#go").click();
@@ -173,18 +189,38 @@ class PageAnswersTest {
         List<String> errors = new ArrayList<>();
         page.onPageError(errors::add);
         page.onDialog(dialog -> errors.add(dialog.message()));
-        page.navigate("http://127.0.0.1:" + server.getAddress().getPort() + "/form/");
+        page.navigate("http://127.0.0.1:" + server.getAddress().getPort() + "/form/#all");
 
         Locator incident = page.locator("article").filter(new Locator.FilterOptions().setHasText("open"));
         PlaywrightAssertions.assertThat(incident.locator(".detail"))
                 .containsText(HOSTILE, new LocatorAssertions.ContainsTextOptions().setTimeout(20_000));
 
         assertThat(incident.locator(".name").textContent()).isEqualTo(HOSTILE);
+        assertThat(incident.locator(".value").textContent()).isEqualTo("88 s");
+        assertThat(page.locator("#state").textContent()).endsWith("Critical");
+        assertThat(page.locator("#first code").textContent()).isEqualTo(HOSTILE);
         assertThat(page.locator("img").count()).isZero();
         assertThat(page.evaluate("document.documentElement.scrollWidth <= window.innerWidth"))
                 .as("nothing sticks out of a phone")
                 .isEqualTo(true);
         assertThat(errors).isEmpty();
+    }
+
+    @Test
+    void shouldNotStayHealthyWhenTheNodeFallsSilent() {
+        state = OpsVerdict.State.NOTICE;
+        page = browser.newPage();
+        page.clock().install();
+        page.navigate("http://127.0.0.1:" + server.getAddress().getPort() + "/form/");
+        LocatorAssertions.ContainsTextOptions soon = new LocatorAssertions.ContainsTextOptions().setTimeout(20_000);
+        PlaywrightAssertions.assertThat(page.locator("#state")).containsText("Healthy", soon);
+        assertThat(page.locator("article, #first .problem").count())
+                .as("details are closed")
+                .isZero();
+
+        server.stop(0);
+        page.clock().runFor(10_000);
+        PlaywrightAssertions.assertThat(page.locator("#state")).containsText("Unknown", soon);
     }
 
     @Test

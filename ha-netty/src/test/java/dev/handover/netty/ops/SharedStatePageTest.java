@@ -53,7 +53,7 @@ class SharedStatePageTest {
             List<String> complaints = new CopyOnWriteArrayList<>();
             page.onPageError(complaints::add);
             page.onDialog(dialog -> complaints.add(dialog.message()));
-            page.navigate("http://127.0.0.1:" + server.address().getPort() + "/");
+            page.navigate("http://127.0.0.1:" + server.address().getPort() + "/#all");
             shows(page, "group g", "leader here");
             shows(page, "speed this node", "times slower than others");
 

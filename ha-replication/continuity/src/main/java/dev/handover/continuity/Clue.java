@@ -28,7 +28,7 @@ public record Clue(Cause cause, NodeId node, Instant at, NodeId about, String ev
         /** No messages arrived from a node, or the connection to it broke. */
         CONNECTION("connection", "lost connection"),
         /** The coordination store did not answer, or returned an older state. */
-        STORE("store", "coordination store"),
+        STORE("store", "configuration store"),
         /** A service that the application calls did not answer correctly. */
         SERVICE("service", "called service");
 

@@ -19,7 +19,7 @@ public enum Failure {
     /** A replica came back with an empty or damaged log, and received all data again from the others. */
     REBUILT("rebuilt", "replica rebuilt after a lost disk"),
     /** The configuration store did not answer, and the groups had to continue without it. */
-    STORE_AWAY("store-away", "coordination store away"),
+    STORE_AWAY("store-away", "configuration store away"),
     /** The state was restored from the archive, in an emergency or as a rehearsal. */
     RESTORED("restored", "restored from the archive"),
     /** Another node became the leader, and no surviving node has observed why. */

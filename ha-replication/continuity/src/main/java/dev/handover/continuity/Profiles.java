@@ -4,6 +4,7 @@ import dev.handover.Expiring;
 import dev.handover.Registration;
 import dev.handover.continuity.internal.profile.Contributions;
 import dev.handover.continuity.internal.profile.ProfileSource;
+import dev.handover.continuity.internal.profile.ProfileSources;
 import dev.handover.continuity.internal.risk.ClusterFacts;
 import dev.handover.continuity.internal.risk.RiskRules;
 import java.util.List;
@@ -25,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * the methods.
  */
 public final class Profiles {
+
+    static {
+        ProfileSources.install(profiles -> profiles.source);
+    }
 
     private record Found(ClusterFacts facts, List<Proof> proofs, List<Risk> risks) {}
 

@@ -54,7 +54,7 @@ public record Risk(
         /** All copies of a write can be on one host. */
         ONE_HOST("replicas on one host"),
         /** The voters or ZooKeeper's servers would not survive the loss of one of them, or of one host or zone. */
-        STORE_FRAGILE("coordination store would not survive a loss"),
+        STORE_FRAGILE("configuration store would not survive a loss"),
         /** The disk of a data directory is full, or will be. */
         DISK_FILLS("disk fills"),
         /** A certificate or credential ends within 30 days. */
@@ -76,7 +76,7 @@ public record Risk(
         /** Nodes have run different versions for more than a day. */
         MIXED_VERSIONS("mixed versions"),
         /** All voters or ZooKeeper's servers are on the hosts of a group's replicas. */
-        STORE_SHARES_HOSTS("coordination store on the hosts of the replicas"),
+        STORE_SHARES_HOSTS("configuration store on the hosts of the replicas"),
         /** No restore from the archive was rehearsed, or not recently. */
         NOT_REHEARSED("archive not rehearsed"),
         /** A failure was never survived or drilled, or not recently. */

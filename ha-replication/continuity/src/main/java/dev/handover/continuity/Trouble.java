@@ -31,7 +31,7 @@ public record Trouble(
         /** A replica is missing for more than a minute, or while something else is wrong. */
         REDUNDANCY("redundancy", "replica missing"),
         /** A node cannot reach the configuration store, or the store has returned to an older state. */
-        STORE("store", "coordination store away"),
+        STORE("store", "configuration store away"),
         /** A replica has stopped itself. */
         REPLICA_STOPPED("replica-stopped", "replica stopped itself"),
         /** The circuit breaker of a guard rejects calls. */

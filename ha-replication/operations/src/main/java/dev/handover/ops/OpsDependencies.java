@@ -39,7 +39,8 @@ final class OpsDependencies {
         String stops = one.stops().isEmpty() ? "not named" : String.join(", ", one.stops());
         return new OpsItem(
                 "dependencies",
-                one.kind() + " " + one.name(),
+                (one.kind() == Dependency.Kind.COORDINATION_STORE ? "configuration store" : one.kind()) + " "
+                        + one.name(),
                 level,
                 one.state() + (one.critical() ? ", critical" : ""),
                 new TreeMap<>(),

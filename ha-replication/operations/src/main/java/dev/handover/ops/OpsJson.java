@@ -23,6 +23,11 @@ final class OpsJson {
         text("node", snapshot.node());
         number("version", snapshot.version());
         number("pausedMillis", snapshot.pausedMillis());
+        OpsVerdict verdict = snapshot.verdict();
+        if (verdict != null) {
+            name("verdict");
+            object(() -> verdict(verdict));
+        }
         each("groups", snapshot.groups(), this::group);
         each("elections", snapshot.elections(), election -> {
             text("name", election.name());
@@ -54,6 +59,27 @@ final class OpsJson {
             text("subject", action.subject());
             texts("targets", action.targets());
             text("help", action.help());
+        });
+    }
+
+    private void verdict(OpsVerdict verdict) {
+        word("state", verdict.state());
+        text("summary", verdict.summary());
+        each("problems", verdict.problems(), problem -> {
+            word("state", problem.state());
+            text("title", problem.title());
+            text("detail", problem.detail());
+            text("remedy", problem.remedy());
+            text("purpose", problem.purpose());
+            text("command", problem.command());
+        });
+        each("nodes", verdict.nodes(), node -> {
+            text("name", node.name());
+            text("condition", node.condition());
+            flag("voter", node.voter());
+            text("place", node.place());
+            name("roles");
+            object(() -> node.roles().forEach(this::texts));
         });
     }
 

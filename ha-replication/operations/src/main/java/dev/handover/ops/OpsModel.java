@@ -83,6 +83,7 @@ public final class OpsModel implements AutoCloseable {
     private final Sampler sampler;
     private final Registration events;
     private final Pauses pauses;
+    private final NodeVerdict verdict;
 
     /** Node ids that are used twice, as of the last sample. Used only by the model's thread. */
     private Set<NodeId> duplicates = Set.of();
@@ -95,6 +96,7 @@ public final class OpsModel implements AutoCloseable {
         environment = NodeEnvironments.of(node);
         pauses = new Pauses(environment.nanoTime());
         health = new OpsHealth(node, elections, confirmTimeout, reuse);
+        verdict = new NodeVerdict(node, environment);
         sampler = new Sampler(environment, node.id(), this::tick, this::tell);
         events = node.events().subscribe(this::accept);
         sampler.start();
@@ -181,8 +183,9 @@ public final class OpsModel implements AutoCloseable {
     }
 
     /**
-     * Shows what the supplier returns, such as guards. It is called for each snapshot on the calling thread and must
-     * not block. The first {@value #MAX_ITEMS} items are shown.
+     * Shows what the supplier returns, such as guards. It is called for each snapshot on the calling thread, and every
+     * five seconds on the model's thread, and must not block. An item that is not {@code OK} is a problem of the
+     * {@linkplain OpsVerdict verdict}. The first {@value #MAX_ITEMS} items are shown.
      */
     public Registration items(Supplier<List<OpsItem>> supplier) {
         items.add(Objects.requireNonNull(supplier, "supplier"));
@@ -235,30 +238,17 @@ public final class OpsModel implements AutoCloseable {
         for (GroupId group : node.groups()) {
             node.status(group).ifPresent(status -> groups.add(shown(group, status)));
         }
-        List<OpsItem> shown = new ArrayList<>();
-        for (Supplier<List<OpsItem>> supplier : items) {
-            try {
-                supplier.get().stream().limit(MAX_ITEMS - (long) shown.size()).forEach(shown::add);
-            } catch (RuntimeException e) {
-                LOG.warn("{}: an item of the operations page is not available", node.id(), e);
-            }
-        }
+        List<OpsItem> own = ownItems();
+        List<OpsItem> shown = new ArrayList<>(own);
         node.duplicateNodes()
                 .forEach((id, detail) ->
                         shown.add(new OpsItem("node ids", id.value(), OpsLevel.BAD, "used twice", new TreeMap<>())));
         shown.addAll(OpsDependencies.items(dependencies().list()));
         shown.addAll(OpsVoters.items(node));
-        shown.add(OpsScore.item(node.score()));
-        services.values().forEach(service -> shown.add(service.item()));
-        shown.addAll(OpsSharedStates.items(node));
-        shown.addAll(OpsOutboxes.items(node));
         shown.addAll(OpsArchives.items(node, environment.now()));
         shown.addAll(OpsSites.items(node));
-        shown.addAll(OpsBudgets.items(node.continuity()));
-        shown.addAll(DrillActions.items(node));
         shown.addAll(OpsContinuity.items(node.continuity(), environment.now()));
-        List<OpsElection> known = new ArrayList<>();
-        elections.forEach((name, source) -> known.add(shown(name, source)));
+        List<OpsElection> known = knownElections();
         return new OpsSnapshot(
                 environment.now(),
                 node.id().value(),
@@ -268,7 +258,33 @@ public final class OpsModel implements AutoCloseable {
                 timeline.lines(),
                 shown,
                 handlers().stream().map(OpsHandler::action).toList(),
-                paused);
+                paused,
+                verdict.of(NodeFindings.of(node, own, known), !known.isEmpty(), paused > 0));
+    }
+
+    /** Returns the items whose problems the verdict does not learn from the groups or the records of the cluster. */
+    private List<OpsItem> ownItems() {
+        List<OpsItem> shown = new ArrayList<>();
+        for (Supplier<List<OpsItem>> supplier : items) {
+            try {
+                supplier.get().stream().limit(MAX_ITEMS - (long) shown.size()).forEach(shown::add);
+            } catch (RuntimeException e) {
+                LOG.warn("{}: an item of the operations page is not available", node.id(), e);
+            }
+        }
+        shown.add(OpsScore.item(node.score()));
+        services.values().forEach(service -> shown.add(service.item()));
+        shown.addAll(OpsSharedStates.items(node));
+        shown.addAll(OpsOutboxes.items(node));
+        shown.addAll(OpsBudgets.items(node.continuity()));
+        shown.addAll(DrillActions.items(node));
+        return shown;
+    }
+
+    private List<OpsElection> knownElections() {
+        List<OpsElection> known = new ArrayList<>();
+        elections.forEach((name, source) -> known.add(shown(name, source)));
+        return known;
     }
 
     /**
@@ -307,6 +323,7 @@ public final class OpsModel implements AutoCloseable {
     public void close() {
         events.close();
         listeners.clear();
+        verdict.close();
         sampler.close();
     }
 
@@ -366,6 +383,7 @@ public final class OpsModel implements AutoCloseable {
 
     private void accept(HaEvent event) {
         timeline.accept(event);
+        verdict.accept(event);
         changed();
     }
 
@@ -430,7 +448,10 @@ public final class OpsModel implements AutoCloseable {
                         .sample(now, status.commitIndex(), lag(status)));
             }
         }
+        node.groups()
+                .forEach(group -> timeline.reachesLeader(environment.now(), group, node.isConnectedWithLeader(group)));
         reportOutage();
+        verdict.tick(() -> NodeFindings.of(node, ownItems(), knownElections()));
         version.incrementAndGet();
         tell();
     }

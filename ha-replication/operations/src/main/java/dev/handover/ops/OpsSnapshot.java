@@ -2,6 +2,7 @@ package dev.handover.ops;
 
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The content of the operations page at one moment, as this node knows it.
@@ -11,6 +12,7 @@ import java.util.List;
  * @param timeline at most {@value OpsModel#MAX_EVENTS} lines, newest last
  * @param pausedMillis how long this process was suspended until a moment ago, and therefore how old the other values
  *     may be; otherwise 0
+ * @param verdict the verdict on the whole cluster; null in a snapshot that was created without one
  */
 public record OpsSnapshot(
         Instant at,
@@ -21,7 +23,22 @@ public record OpsSnapshot(
         List<OpsEvent> timeline,
         List<OpsItem> items,
         List<OpsAction> actions,
-        long pausedMillis) {
+        long pausedMillis,
+        @Nullable OpsVerdict verdict) {
+    /** Creates a snapshot without a verdict. */
+    public OpsSnapshot(
+            Instant at,
+            String node,
+            long version,
+            List<OpsGroup> groups,
+            List<OpsElection> elections,
+            List<OpsEvent> timeline,
+            List<OpsItem> items,
+            List<OpsAction> actions,
+            long pausedMillis) {
+        this(at, node, version, groups, elections, timeline, items, actions, pausedMillis, null);
+    }
+
     /** Creates a snapshot of a process that was not paused. */
     public OpsSnapshot(
             Instant at,
@@ -37,7 +54,7 @@ public record OpsSnapshot(
 
     /** Returns the same without actions, for a read-only page. */
     public OpsSnapshot withoutActions() {
-        return new OpsSnapshot(at, node, version, groups, elections, timeline, items, List.of(), pausedMillis);
+        return new OpsSnapshot(at, node, version, groups, elections, timeline, items, List.of(), pausedMillis, verdict);
     }
 
     /** Returns the snapshot as JSON for the operations page. Characters that are special in HTML are escaped. */

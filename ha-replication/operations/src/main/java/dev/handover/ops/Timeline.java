@@ -12,22 +12,30 @@ import dev.handover.event.HaEvent.TakeOverStep;
 import dev.handover.event.HaEvent.TransferStep;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Turns events into lines for the operations page. The steps of a failover become one line. Thread-safe. */
 final class Timeline {
+    private static final String TAKE_OVER = "take-over";
+    private static final Pattern LOG_ID = Pattern.compile("/[0-9a-f]{8}\\b");
+
     private final int capacity;
     private final Deque<OpsEvent> lines = new ArrayDeque<>();
     private final Map<GroupId, Long> suspectedNanos = new HashMap<>();
     private final Map<GroupId, Long> transferredNanos = new HashMap<>();
     private final Map<GroupId, NodeId> leaders = new HashMap<>();
     private final Map<GroupId, Boolean> storeReachable = new HashMap<>();
+    private final Map<GroupId, Boolean> leaderReached = new HashMap<>();
     private long sequence;
 
     Timeline(int capacity) {
@@ -46,7 +54,25 @@ final class Timeline {
             Instant at, OpsLevel level, String kind, String subject, String text, @Nullable Double millis) {
         lines.addLast(new OpsEvent(++sequence, at, level, kind, subject, text, millis));
         if (lines.size() > capacity) {
-            lines.removeFirst();
+            dropOne();
+        }
+    }
+
+    /** Drops the oldest line of the most frequent kind, so that a burst from many groups does not hide its cause. */
+    private void dropOne() {
+        Map<String, Long> counts =
+                lines.stream().collect(Collectors.groupingBy(OpsEvent::kind, TreeMap::new, Collectors.counting()));
+        String kind =
+                Collections.max(counts.entrySet(), Map.Entry.comparingByValue()).getKey();
+        lines.stream().filter(line -> line.kind().equals(kind)).findFirst().ifPresent(lines::remove);
+    }
+
+    /** Takes a sample of whether the node reaches the leader of a group. No event reports that it does not. */
+    synchronized void reachesLeader(Instant at, GroupId group, boolean reaches) {
+        Boolean before = reaches ? leaderReached.put(group, true) : leaderReached.replace(group, false);
+        if (before != null && before != reaches) {
+            String text = reaches ? "this node reaches a leader again" : "this node reaches no leader";
+            add(at, reaches ? OpsLevel.OK : OpsLevel.BAD, "leader", group.value(), text, null);
         }
     }
 
@@ -99,12 +125,17 @@ final class Timeline {
     private void configuration(HaEvent.ConfigurationChanged changed) {
         NodeId leader = changed.configuration().leader().node();
         if (!leader.equals(leaders.put(changed.group(), leader)) && !leader.equals(changed.node())) {
+            // Other replicas have not measured the failover, but show it under the same name.
+            String reason = changed.configuration().reason();
+            boolean isFailover = reason.startsWith(TAKE_OVER);
             add(
                     changed,
-                    OpsLevel.OK,
-                    "leader",
-                    leader + " leads epoch " + changed.configuration().epoch() + ": "
-                            + changed.configuration().reason());
+                    isFailover ? OpsLevel.WARN : OpsLevel.OK,
+                    isFailover ? TAKE_OVER : "leader",
+                    changed.configuration().followsOtherSite()
+                            ? "the other site leads"
+                            : leader + " leads epoch " + changed.configuration().epoch() + ": "
+                                    + LOG_ID.matcher(reason).replaceAll("").replace(TAKE_OVER, "failover"));
         }
     }
 
@@ -116,8 +147,14 @@ final class Timeline {
                         ? OpsLevel.OK
                         : level == Redundancy.Level.REFUSING ? OpsLevel.BAD : OpsLevel.WARN,
                 "redundancy",
-                "in sync: " + changed.redundancy().inSync() + ", missing: "
-                        + changed.redundancy().missing() + " (" + changed.reason() + ")");
+                "in sync: " + names(changed.redundancy().inSync())
+                        + (changed.redundancy().missing().isEmpty()
+                                ? ""
+                                : "; missing: " + names(changed.redundancy().missing())));
+    }
+
+    private static String names(List<NodeId> nodes) {
+        return nodes.stream().map(NodeId::value).collect(Collectors.joining(", "));
     }
 
     private void colourSwitch(HaEvent.ColourSwitch step) {
@@ -147,7 +184,7 @@ final class Timeline {
                 add(
                         step.at(),
                         OpsLevel.WARN,
-                        "take-over",
+                        TAKE_OVER,
                         step.group().value(),
                         step.node() + " took over, epoch " + step.epoch(),
                         (step.nanos() - from) / 1e6);

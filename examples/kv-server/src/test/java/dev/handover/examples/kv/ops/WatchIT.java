@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Who watches two nodes: a browser, and a Prometheus, both Debian's. With {@code -Dhandover.screenshots=true} the pictures of docs/monitoring.md are made anew; else they go to {@code target/screenshots}.
+ * Who watches two nodes: a browser, and a Prometheus, both Debian's. Screenshots go to {@code target/screenshots}.
  */
 @Timeout(120)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class) // the last one leaves a single node
@@ -185,7 +185,10 @@ class WatchIT {
                         .setArgs(List.of("--no-sandbox"))); // tests may run as root, in a container
     }
 
-    /** A page that has said nothing wrong yet: what the browser's console says, a violated content policy too, goes into the list. */
+    /**
+     * A page that has said nothing wrong yet: what the browser's console says, a violated content policy too, goes into
+     * the list.
+     */
     private static Page open(KvNode node, Browser.NewContextOptions how, List<String> complaints) {
         BrowserContext context = browser.newContext(how);
         context.setDefaultTimeout(SOON.toMillis());
@@ -197,13 +200,12 @@ class WatchIT {
             }
         });
         page.navigate("http://127.0.0.1:" + node.opsPort() + "/");
+        page.locator("button[data-topic='groups']").click();
         return page;
     }
 
     private static void picture(Page page, String name) {
-        Path into = Boolean.getBoolean("handover.screenshots")
-                ? ProjectFiles.ROOT.resolve("docs/images").resolve(name)
-                : Path.of("target/screenshots", name);
+        Path into = Path.of("target/screenshots", name);
         page.screenshot(new Page.ScreenshotOptions().setPath(into).setFullPage(true));
         assertThat(into).isNotEmptyFile();
     }
@@ -314,10 +316,12 @@ class WatchIT {
         that(row(phone, "leader")).hasText(first.id(), soon());
         that(row(phone, "missing")).hasText(next.id(), soon());
         that(phone.locator("article[data-key='group kv'] .badge")).hasText("leader here", soon());
-        that(phone.locator("#timeline li").filter(new Locator.FilterOptions().setHasText("take-over")))
+        that(phone.locator("#timeline li").filter(new Locator.FilterOptions().setHasText("failover")))
                 .not()
                 .hasCount(0);
         that(row(wide, "leader")).hasText(first.id(), soon());
+        that(phone.locator("#state")).containsText("Critical", within());
+        that(phone.locator("#first")).containsText("Node " + next.id() + " is missing", within());
         picture(phone, "ops-phone-dark.png");
         picture(wide, "ops-wide-light.png");
         assertThat(complaints).isEmpty();

@@ -76,18 +76,19 @@ public final class ClusterReader {
             Environment environment, ConfigurationStore store, List<Member> members, Set<GroupId> known) {
         RecordStore records = store.records();
         List<NodeId> running = members.stream().map(Member::node).toList();
-        List<GroupId> groups = members.stream()
-                .flatMap(member -> member.logs().keySet().stream())
-                .filter(group -> !known.contains(group))
-                .distinct()
-                .toList();
         CompletableFuture<Map<NodeId, Profile>> profiles = stopped(records, running)
                 .thenCompose(stopped ->
                         each(Stream.concat(running.stream(), stopped.stream()).toList(), node -> records.read(
                                         ProfileCodec.record(node))
                                 .thenApply(found -> found.flatMap(record -> decoded(node, record)))));
-        CompletableFuture<Map<GroupId, Configuration>> configurations = each(groups, group -> store.read(group)
-                .thenApply(found -> found.map(VersionedConfiguration::configuration)));
+        CompletableFuture<Map<GroupId, Configuration>> configurations = groups(store)
+                .thenApply(stored -> Stream.concat(
+                                members.stream().flatMap(member -> member.logs().keySet().stream()), stored.stream())
+                        .filter(group -> !known.contains(group))
+                        .distinct()
+                        .toList())
+                .thenCompose(groups -> each(groups, group -> store.read(group)
+                        .thenApply(found -> found.map(VersionedConfiguration::configuration))));
         CompletableFuture<SortedMap<String, String>> servers = store.servers();
         CompletableFuture<ClockCheck> clocks = ClockComparison.read(records, running);
         return CompletableFuture.allOf(profiles, configurations, servers, clocks)
@@ -96,6 +97,16 @@ public final class ClusterReader {
                         environment.join(configurations),
                         environment.join(servers),
                         environment.join(clocks)));
+    }
+
+    /** Returns the stored groups, which include those of which no node runs. */
+    private static CompletableFuture<List<GroupId>> groups(ConfigurationStore store) {
+        try {
+            return store.groups();
+        } catch (UnsupportedOperationException e) {
+            LOG.trace("only the groups of running nodes are read", e);
+            return CompletableFuture.completedFuture(List.of());
+        }
     }
 
     /** Returns the nodes that have a profile and do not run. */

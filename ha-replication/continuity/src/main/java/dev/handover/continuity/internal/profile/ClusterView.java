@@ -133,6 +133,16 @@ final class ClusterView {
         return Optional.of(last != null && now - lastNanos < REUSE_NANOS ? last : present());
     }
 
+    /** Returns whether the last read has ended within two of the intervals at which {@link #known} reads. */
+    synchronized boolean isCurrent() {
+        return stored != null
+                && environment.nanoTime() - readNanos
+                        <= 2
+                                * (FRESH_NANOS
+                                        + NANOS_PER_GROUP
+                                                * stored.configurations().size());
+    }
+
     /** Returns what was read last, with the present state of this node. */
     synchronized ClusterFacts present() {
         Profile profile = own.get();

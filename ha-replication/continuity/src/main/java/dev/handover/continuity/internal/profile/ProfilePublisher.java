@@ -197,6 +197,17 @@ public final class ProfilePublisher implements ProfileSource, AutoCloseable {
     }
 
     @Override
+    public boolean isOn() {
+        return started != null;
+    }
+
+    @Override
+    public boolean isCurrent() {
+        Started now = started;
+        return now != null && now.view().isCurrent();
+    }
+
+    @Override
     public void close() {
         if (started != null) {
             unusable = "the node is closed";

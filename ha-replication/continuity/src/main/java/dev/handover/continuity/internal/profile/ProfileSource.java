@@ -12,6 +12,16 @@ public interface ProfileSource {
     /** Returns the state that was read last, without waiting; empty if there is none. */
     Optional<ClusterFacts> knownFacts();
 
+    /** Returns whether there are facts, or will be after the first read. */
+    default boolean isOn() {
+        return true;
+    }
+
+    /** Returns whether the known facts are as recent as regular reads would keep them. */
+    default boolean isCurrent() {
+        return true;
+    }
+
     Contributions contributions();
 
     void changed();

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param members the nodes that run
  * @param profiles also those of nodes that do not run
- * @param configurations those of the groups that a running node has joined
+ * @param configurations those of all groups
  * @param servers the voters or ZooKeeper's servers, each with its host; empty if they are not known
  * @param voters null if the configuration store is another service
  * @param adminOptions with which {@code ha-admin} reaches the cluster
@@ -79,7 +79,7 @@ public record ClusterFacts(
     }
 
     /** Returns whether the node runs and is disposable. */
-    boolean isDisposable(NodeId node) {
+    public boolean isDisposable(NodeId node) {
         Member member = members.get(node);
         return member != null && "true".equals(member.attributes().get(MemberAttributes.DISPOSABLE));
     }
@@ -120,8 +120,18 @@ public record ClusterFacts(
     }
 
     /** Returns the command line of {@code ha-admin} for this cluster. */
-    String admin(String command) {
-        return "ha-admin " + command + " " + adminOptions;
+    public String admin(String command) {
+        return ("ha-admin " + command + " " + adminOptions).strip();
+    }
+
+    /** Returns the part of these facts that was read from the configuration store. */
+    public Stored stored() {
+        return new Stored(profiles, configurations, servers, clocks);
+    }
+
+    /** Returns the same facts with other configurations. */
+    public ClusterFacts with(SortedMap<GroupId, Configuration> others) {
+        return new ClusterFacts(now, members, profiles, others, servers, voters, clocks, adminOptions, storeProblem);
     }
 
     /** Returns a copy of a profile with other values for what changes without a change of the node. */

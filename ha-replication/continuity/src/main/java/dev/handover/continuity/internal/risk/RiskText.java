@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** Amounts and names as the texts of risks have them. */
-final class RiskText {
+public final class RiskText {
     private static final int NAMED = 3;
     private static final long MIB = 1 << 20;
     private static final DateTimeFormatter MINUTE =
@@ -17,11 +17,12 @@ final class RiskText {
     private RiskText() {}
 
     /** Returns {@code group a}, {@code groups a and b}, or {@code groups a, b, c and 12 more}. */
-    static String named(String noun, Collection<?> names) {
+    public static String named(String noun, Collection<?> names) {
         return noun + (names.size() == 1 ? " " : "s ") + list(names);
     }
 
-    static String list(Collection<?> names) {
+    /** Returns {@code a and b}, or {@code a, b, c and 12 more}. */
+    public static String list(Collection<?> names) {
         List<String> all = names.stream().map(Object::toString).toList();
         if (all.size() > NAMED + 2) {
             return String.join(", ", all.subList(0, NAMED)) + " and " + (all.size() - NAMED) + " more";

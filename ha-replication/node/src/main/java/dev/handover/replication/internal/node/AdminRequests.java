@@ -3,6 +3,7 @@ package dev.handover.replication.internal.node;
 import dev.handover.Configuration;
 import dev.handover.HandoverException;
 import dev.handover.NodeId;
+import dev.handover.Redundancy;
 import dev.handover.ReplicaId;
 import dev.handover.TransferRefusedException;
 import dev.handover.event.HaEvent.TransferStep;
@@ -175,6 +176,15 @@ final class AdminRequests {
         fields.put("fault", status.fault() == null ? "" : status.fault());
         if (status.stalled() != null) {
             fields.put("stalled", status.stalled());
+        }
+        if (status.leaderless() != null) {
+            fields.put("leaderless", status.leaderless());
+        }
+        Redundancy redundancy = status.redundancy();
+        if (redundancy != null) {
+            fields.put("redundancy", redundancy.level());
+            fields.put(
+                    "missing", redundancy.missing().stream().map(NodeId::value).collect(Collectors.joining(",")));
         }
         return text(fields);
     }

@@ -1,0 +1,143 @@
+package dev.handover.ops;
+
+import dev.handover.GroupId;
+import dev.handover.Redundancy;
+import dev.handover.Role;
+import dev.handover.archive.ArchiveStatus;
+import dev.handover.continuity.Dependency;
+import dev.handover.ops.internal.verdict.Finding;
+import dev.handover.ops.internal.verdict.Finding.Kind;
+import dev.handover.ops.internal.verdict.ReplicaReport;
+import dev.handover.replication.GroupStatus;
+import dev.handover.replication.HaNode;
+import dev.handover.replication.SiteStatus;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Collects what is wrong on this node: with its replicas, its dependencies and the items of its page. */
+final class NodeFindings {
+    private final HaNode node;
+    private final List<Finding> found = new ArrayList<>();
+
+    /** Names of the dependencies that have a finding. Their guards, endpoints and elections would repeat it. */
+    private final Set<String> failing = new HashSet<>();
+
+    private NodeFindings(HaNode node) {
+        this.node = node;
+    }
+
+    /** @param items those that are not derived from the groups, the dependencies or the records of the cluster */
+    static List<Finding> of(HaNode node, List<OpsItem> items, List<OpsElection> elections) {
+        NodeFindings all = new NodeFindings(node);
+        for (GroupId group : node.groups()) {
+            node.status(group).ifPresent(status -> all.replica(group, status));
+        }
+        new TreeSet<>(node.storeStatus().rolledBack())
+                .forEach(group -> all.found.add(new Finding(Kind.STORE_BEHIND, node.id(), group.value(), "")));
+        node.duplicateNodes().values().forEach(text -> all.found.add(new Finding(Kind.DUPLICATE, node.id(), "", text)));
+        node.continuity().dependencies().list().forEach(all::dependency);
+        items.stream().filter(item -> item.level() != OpsLevel.OK).forEach(all::item);
+        elections.forEach(all::election);
+        return all.found;
+    }
+
+    private void replica(GroupId group, GroupStatus status) {
+        Redundancy redundancy = status.redundancy();
+        SiteStatus site = node.siteStatus(group).orElse(null);
+        boolean isLed = OpsSites.follows(node, group)
+                || (node.isConnectedWithLeader(group) && status.role() != Role.RECONCILING)
+                || (status.configuration() != null && status.configuration().isRemoved(node.id()));
+        found.addAll(new ReplicaReport(
+                        node.id(),
+                        group,
+                        status.epoch(),
+                        Objects.toString(status.fault(), ""),
+                        Objects.toString(status.stalled(), ""),
+                        isLed ? null : Objects.toString(status.leaderless(), ""),
+                        redundancy == null ? List.of() : redundancy.missing(),
+                        redundancy != null && redundancy.level() != Redundancy.Level.FULL,
+                        site == null ? "" : site.state().id(),
+                        site != null && site.otherLeader() != null,
+                        site == null || site.isCurrent() ? "" : site.detail())
+                .findings());
+        node.archiveStatus(group)
+                .map(ArchiveStatus::shared)
+                .filter(shared -> !shared.isEmpty())
+                .ifPresent(shared -> found.add(Finding.sharedArchive(node.id(), shared)));
+    }
+
+    private void dependency(Dependency one) {
+        boolean isOwn = one.kind() == Dependency.Kind.LOG || one.kind() == Dependency.Kind.COORDINATION_STORE;
+        boolean isDown = one.state() == Dependency.State.DOWN;
+        if (!isOwn && (isDown || one.state() == Dependency.State.DEGRADED)) {
+            failing.add(one.name());
+            add(
+                    isDown ? OpsLevel.BAD : OpsLevel.WARN,
+                    "Dependency " + one.name() + " is " + one.state(),
+                    one.detail()
+                            + (one.stops().isEmpty() ? "" : ". It is needed for " + String.join(", ", one.stops())),
+                    "Check the " + (one.kind() == Dependency.Kind.DATABASE ? "database" : "service") + " behind it.");
+        }
+    }
+
+    private void election(OpsElection election) {
+        if (election.state().equals("unsure") && !failing.contains(election.name())) {
+            add(OpsLevel.WARN, "Election " + election.name() + " has no known leader", election.detail(), "");
+        }
+    }
+
+    private void item(OpsItem item) {
+        String name = item.name();
+        OpsLevel level = item.level();
+        switch (item.kind()) {
+            case "speed" ->
+                add(level, "Node " + node.id() + " is slow", item.detail(), "Look at its disk, CPU and network.");
+            case "shared state" ->
+                add(
+                        level,
+                        "Shared state " + name.replaceFirst(": maps$", "") + " is nearly full",
+                        "Writes that do not fit are refused.",
+                        "Remove entries, or give all instances more memory (-Xmx).");
+            case "outboxes" ->
+                add(
+                        level,
+                        "The outbox of group " + name + " is " + (item.state().equals("late") ? "late" : "nearly full"),
+                        "A full outbox rejects commands that add a message.",
+                        "Bring the receiver back. The leader's log says why its sender fails.");
+            case "error budgets" ->
+                add(level, "Error budget " + name + " is " + item.state(), "", "Look at the incidents.");
+            case "services" -> add(level, "Service " + name + " is changing", "", "The timeline shows its progress.");
+            case "drills" -> {
+                if (!item.state().equals("stopped")) { // that is in the records of the cluster
+                    add(level, "A drill was not passed", "", "Find the cause. Then run 'ha-admin drills acknowledge'.");
+                }
+            }
+            case "actions of the application" -> {} // in the records of the cluster
+            default -> {
+                if (!failing.contains(name.replaceFirst("/.*", ""))) {
+                    other(item);
+                }
+            }
+        }
+    }
+
+    private void other(OpsItem item) {
+        String remedy = "Check the service behind it.";
+        if (item.kind().equals("guards")) {
+            add(item.level(), "Guard " + item.name() + " refuses calls", "", remedy);
+        } else if (item.kind().equals("endpoints")) {
+            add(item.level(), "Endpoint " + item.name() + " is left out", "", remedy);
+        } else {
+            add(item.level(), item.name() + " (" + item.kind() + ") needs attention", "State: " + item.state(), "");
+        }
+    }
+
+    private void add(OpsLevel level, String title, String detail, String remedy) {
+        found.add(
+                new Finding(level == OpsLevel.BAD ? Kind.CRITICAL : Kind.WARNING, node.id(), title, detail, remedy, 0));
+    }
+}

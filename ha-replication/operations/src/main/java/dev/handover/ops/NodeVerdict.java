@@ -1,0 +1,239 @@
+package dev.handover.ops;
+
+import dev.handover.Configuration;
+import dev.handover.GroupId;
+import dev.handover.NodeId;
+import dev.handover.Registration;
+import dev.handover.continuity.Profile;
+import dev.handover.continuity.Profiles;
+import dev.handover.continuity.internal.profile.ProfileSource;
+import dev.handover.continuity.internal.profile.ProfileSources;
+import dev.handover.continuity.internal.risk.ClusterFacts;
+import dev.handover.coordination.Member;
+import dev.handover.event.HaEvent;
+import dev.handover.internal.Environment;
+import dev.handover.ops.OpsVerdict.Problem;
+import dev.handover.ops.OpsVerdict.State;
+import dev.handover.ops.internal.verdict.Finding;
+import dev.handover.ops.internal.verdict.Finding.Kind;
+import dev.handover.ops.internal.verdict.FindingsPart;
+import dev.handover.ops.internal.verdict.Observation;
+import dev.handover.ops.internal.verdict.Verdicts;
+import dev.handover.ops.internal.verdict.Words;
+import dev.handover.replication.GroupStatus;
+import dev.handover.replication.HaNode;
+import dev.handover.replication.StoreStatus;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Forms the verdict as one node sees the cluster, and publishes the lasting findings of that node in its profile, for
+ * the verdicts of the others. Any thread.
+ */
+final class NodeVerdict implements AutoCloseable {
+    /** A finding is published when two looks have seen it, so that a failover or a short fault causes no write. */
+    private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** For this time after a verdict, the node keeps reading the profiles, so that the next one need not wait. */
+    private static final long WANTED_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    /** It also reads them at first, so that it knows the hosts of the others if the store is gone when it is asked. */
+    private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** As long as the alert lasts. */
+    private static final long DIFFERENCE_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    private record Difference(Finding finding, long nanos) {}
+
+    private final Map<GroupId, Difference> differences = new ConcurrentSkipListMap<>();
+    private final HaNode node;
+    private final Environment environment;
+    private final Profiles profiles;
+    private final ProfileSource source;
+    private final Registration part;
+    private volatile String published = FindingsPart.encode(List.of());
+    private volatile Map<List<Object>, Finding> lastSeen = Map.of();
+    private volatile long wantedUntilNanos;
+
+    /** Used only by the model's thread. */
+    private long lookNanos;
+
+    NodeVerdict(HaNode node, Environment environment) {
+        this.node = node;
+        this.environment = environment;
+        profiles = node.continuity().profiles();
+        source = ProfileSources.of(profiles);
+        lookNanos = environment.nanoTime();
+        wantedUntilNanos = lookNanos + FIRST_NANOS;
+        part = profiles.part(FindingsPart.NAME, () -> published);
+    }
+
+    /** Publishes the findings if that is due. Called every second, on the model's thread. */
+    void tick(Supplier<List<Finding>> findings) {
+        long now = environment.nanoTime();
+        if (now - wantedUntilNanos < 0) {
+            source.knownFacts(); // begins the next read
+        }
+        if (now - lookNanos < 0) {
+            return;
+        }
+        lookNanos = now + LOOK_NANOS;
+        Map<List<Object>, Finding> before = lastSeen;
+        Map<List<Object>, Finding> seen = steady(findings.get());
+        lastSeen = seen;
+        String text = FindingsPart.encode(seen.keySet().stream()
+                .filter(before::containsKey)
+                .map(seen::get)
+                .toList());
+        if (!text.equals(published)) {
+            published = text;
+            profiles.changed();
+        }
+    }
+
+    /** Notes that replicas differ, which only an event reports. */
+    void accept(HaEvent event) {
+        if (event instanceof HaEvent.ReplicasDiffer differ) {
+            String title = "Replicas of group " + differ.group() + " have differed within the last hour";
+            Finding finding = new Finding(Kind.CRITICAL, node.id(), title, "", differ.explained(), 0);
+            differences.put(differ.group(), new Difference(finding, environment.nanoTime()));
+        }
+    }
+
+    /** Adds the recent differences, and keeps the first text of the findings whose figures change all the time. */
+    private Map<List<Object>, Finding> steady(List<Finding> present) {
+        differences.values().removeIf(one -> environment.nanoTime() - one.nanos() > DIFFERENCE_NANOS);
+        List<Finding> findings = new ArrayList<>(present);
+        differences.values().forEach(one -> findings.add(one.finding()));
+        Map<List<Object>, Finding> before = lastSeen;
+        Map<List<Object>, Finding> steady = new LinkedHashMap<>();
+        for (Finding one : findings) {
+            List<Object> key = List.of(one.kind(), one.subject(), one.kind() == Kind.MISSING ? one.text() : "");
+            boolean hasFigures = one.kind() == Kind.CRITICAL || one.kind() == Kind.WARNING;
+            steady.putIfAbsent(key, hasFigures ? before.getOrDefault(key, one) : one);
+        }
+        return steady;
+    }
+
+    /**
+     * Returns the verdict, without waiting.
+     *
+     * @param own the present findings of this node
+     * @param paused whether this process was suspended until a moment ago
+     */
+    OpsVerdict of(List<Finding> own, boolean hasElections, boolean paused) {
+        wantedUntilNanos = environment.nanoTime() + WANTED_NANOS;
+        boolean isCurrent = source.isCurrent();
+        ClusterFacts read = source.knownFacts().orElse(null);
+        Set<NodeId> reached = new TreeSet<>(List.of(node.id()));
+        ClusterFacts facts = present(read, reached);
+        List<Finding> findings = new ArrayList<>(steady(own).values());
+        List<Problem> blindSpots = new ArrayList<>();
+        if (paused) {
+            blindSpots.add(unknown("This process was suspended until a moment ago", "What it knows may be old.", ""));
+        }
+        if (facts.configurations().isEmpty() && node.groups().isEmpty() && !hasElections) {
+            blindSpots.add(Verdicts.withoutGroups());
+        }
+        List<GroupId> starting = node.groups().stream()
+                .filter(group -> !facts.configurations().containsKey(group))
+                .filter(group -> facts.members().values().stream()
+                        .noneMatch(member -> member.logs().containsKey(group)))
+                .toList();
+        if (!starting.isEmpty()) {
+            blindSpots.add(unknown(Words.subject("group", starting, "is", "are") + " starting", "", ""));
+        }
+        if (read != null && !isCurrent || read == null && source.isOn()) {
+            blindSpots.add(unknown("The reports of the nodes are being read", "This usually takes a moment.", ""));
+        } else if (facts.storeProblem().isEmpty()) {
+            addReports(facts, findings, blindSpots);
+        } else { // The reports are old. A fault lasts until a restart, which needs the store.
+            facts.profiles().values().stream()
+                    .filter(profile -> profile.running() && !profile.node().equals(node.id()))
+                    .flatMap(profile -> FindingsPart.decode(profile).stream())
+                    .filter(finding -> finding.kind() == Kind.FAULT)
+                    .forEach(findings::add);
+        }
+        findings.sort(Comparator.comparing(Finding::node));
+        return Verdicts.of(new Observation(
+                node.id(), facts, node.continuity(), findings, reached, Set.of(), new TreeMap<>(), blindSpots));
+    }
+
+    /** Returns what was read, with what this node knows now, and adds the nodes that its replicas are connected to. */
+    private ClusterFacts present(@Nullable ClusterFacts read, Set<NodeId> reached) {
+        ClusterFacts.Stored stored = read == null ? ClusterFacts.Stored.NONE : read.stored();
+        Map<GroupId, Configuration> configurations = new TreeMap<>(stored.configurations());
+        for (GroupId group : node.groups()) {
+            GroupStatus status = node.status(group).orElse(null);
+            Configuration known = status == null ? null : status.configuration();
+            if (status == null || known == null) {
+                continue;
+            }
+            configurations.merge(group, known, (old, own) -> status.fault() == null ? own : old);
+            status.followers().stream()
+                    .filter(follower -> follower.reachable())
+                    .forEach(follower -> reached.add(follower.id().node()));
+            if (status.leader() != null && !known.followsOtherSite() && node.isConnectedWithLeader(group)) {
+                reached.add(status.leader());
+            }
+        }
+        return ClusterFacts.of(
+                environment.now(),
+                node.members(),
+                new ClusterFacts.Stored(stored.profiles(), configurations, stored.servers(), stored.clocks()),
+                node.voterStatus().orElse(null),
+                read == null ? "" : read.adminOptions(),
+                storeProblem(read));
+    }
+
+    private String storeProblem(@Nullable ClusterFacts read) {
+        StoreStatus store = node.storeStatus();
+        if (!store.reachable()) {
+            return store.detail().isEmpty() ? "there is no answer" : store.detail();
+        } else if (!store.refused().isEmpty()) {
+            return new TreeMap<>(store.refused()).firstEntry().getValue();
+        }
+        return read == null ? "" : read.storeProblem();
+    }
+
+    private void addReports(ClusterFacts facts, List<Finding> findings, List<Problem> blindSpots) {
+        SortedSet<NodeId> mute = new TreeSet<>();
+        for (Member member : facts.members().values()) {
+            Profile profile = facts.profiles().get(member.node());
+            if (member.node().equals(node.id())) {
+                continue;
+            } else if (profile != null && profile.part(FindingsPart.NAME).isPresent()) {
+                findings.addAll(FindingsPart.decode(profile));
+            } else if (!member.logs().isEmpty()) {
+                mute.add(member.node());
+            }
+        }
+        if (!mute.isEmpty()) {
+            blindSpots.add(unknown(
+                    Words.subject("node", mute, "does not report its", "do not report their") + " state to this page",
+                    "A node does so some seconds after its start, unless it runs an older release, has no operations"
+                            + " page, or records no failovers.",
+                    facts.admin("status")));
+        }
+    }
+
+    private static Problem unknown(String title, String detail, String command) {
+        return new Problem(State.UNKNOWN, title, detail, "", command.isEmpty() ? "" : "Ask all nodes:", command);
+    }
+
+    @Override
+    public void close() {
+        part.close();
+    }
+}

@@ -1,0 +1,52 @@
+package dev.handover.ops.internal.verdict;
+
+import dev.handover.NodeId;
+
+/**
+ * Something wrong that one node has seen.
+ *
+ * @param subject the group; for {@link Kind#CRITICAL} and {@link Kind#WARNING}, the title of the problem
+ * @param epoch the group's epoch at that time, if the next one outdates the finding; otherwise 0
+ */
+public record Finding(Kind kind, NodeId node, String subject, String text, String remedy, long epoch) {
+
+    /** Creates a finding without a remedy of its own, which no epoch outdates. */
+    public Finding(Kind kind, NodeId node, String subject, String text) {
+        this(kind, node, subject, text, "", 0);
+    }
+
+    /** Returns the finding that another cluster uses the archive. The text has the remedy. */
+    public static Finding sharedArchive(NodeId node, String text) {
+        return new Finding(Kind.WARNING, node, "Another cluster writes to the same archive", "", text, 0);
+    }
+
+    /** The kinds, the worst first. Their names are stored in profiles. */
+    public enum Kind {
+        /** The replica has stopped itself. */
+        FAULT,
+        /** The replica leads, and can commit nothing. */
+        STALLED,
+        /** The configuration store has an older state of the group than the node. */
+        STORE_BEHIND,
+        /** Two processes have one node id. There is no subject. */
+        DUPLICATE,
+        /** A part of the application or of the node has failed. */
+        CRITICAL,
+        /** Copying between two sites waits for a person. */
+        SITE_BLOCKED,
+        /** The site follows, and hears no leader of the other one. */
+        SITE_SILENT,
+        /** The replica reaches no leader that serves. */
+        LEADERLESS,
+        /** The copy on the following site is not current. */
+        SITE_BEHIND,
+        /** A part of the application or of the node needs attention. */
+        WARNING,
+        /** The node that the text names should be in sync. */
+        MISSING,
+        /** A disposable instance was lost and is not replaced. */
+        REDUCED,
+        /** The group is new, and waits before it begins. */
+        WAITS
+    }
+}

@@ -1,0 +1,106 @@
+package dev.handover.ops.internal.verdict;
+
+import dev.handover.NodeId;
+import dev.handover.continuity.Continuity;
+import dev.handover.continuity.Profile;
+import dev.handover.continuity.internal.risk.ClusterFacts;
+import dev.handover.coordination.VoterStatus;
+import dev.handover.ops.OpsVerdict.Problem;
+import dev.handover.ops.internal.verdict.Finding.Kind;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node or a tool knows of a cluster.
+ *
+ * @param observer the node that looks; null for a tool
+ * @param records only its methods that do not wait are used; null if they cannot be read
+ * @param reached nodes that are known to run, also if the configuration store says otherwise
+ * @param ended nodes that are known not to run, also if the store still announces them
+ * @param silent announced nodes that do not answer a tool, each with the reason
+ * @param blindSpots what the observer cannot see
+ */
+public record Observation(
+        @Nullable NodeId observer,
+        ClusterFacts facts,
+        @Nullable Continuity records,
+        List<Finding> findings,
+        Set<NodeId> reached,
+        Set<NodeId> ended,
+        SortedMap<NodeId, String> silent,
+        List<Problem> blindSpots) {
+
+    private static final String NOT_CONNECTED = "not connected";
+
+    boolean isUp(NodeId node) {
+        VoterStatus voters = facts.voters();
+        boolean isCut = voters != null && NOT_CONNECTED.equals(voters.missing().get(node));
+        boolean votes = voters != null
+                && voters.voters().contains(node)
+                && !voters.missing().containsKey(node);
+        return reached.contains(node) || (!ended.contains(node) && !isCut && (votes || isAnnounced(node)));
+    }
+
+    private boolean isAnnounced(NodeId node) {
+        return facts.members().containsKey(node);
+    }
+
+    boolean isVoter(NodeId node) {
+        return facts.voters() != null && facts.voters().voters().contains(node);
+    }
+
+    boolean lacksVoters() {
+        return facts.voters() != null && !facts.voters().canDecide();
+    }
+
+    /** Returns whether the configuration store does not answer the observer. */
+    boolean lacksStore() {
+        return lacksVoters() || !facts.storeProblem().isEmpty();
+    }
+
+    /** Returns whether the nodes are disposable, so that none of them can be started again. */
+    boolean isDisposable() {
+        return facts.members().keySet().stream().anyMatch(facts::isDisposable);
+    }
+
+    /** Returns a command line for this cluster. */
+    String admin(String command) {
+        return shortened(facts.admin(command));
+    }
+
+    /** Returns the command line of a recovery. It names the store, because the nodes are stopped for it. */
+    String recover(Collection<NodeId> lost) {
+        List<String> directories = facts.profiles().values().stream()
+                .map(Profile::dataDirectory)
+                .distinct()
+                .toList();
+        boolean isCommon = directories.size() == 1 && directories.get(0).matches("/[A-Za-z0-9_./-]+");
+        return facts.admin("recover " + (isCommon ? directories.get(0) : "DATA_DIRECTORY")
+                + (lost.isEmpty()
+                        ? ""
+                        : lost.stream().map(NodeId::value).collect(Collectors.joining(",", " --lost ", ""))));
+    }
+
+    /** Replaces the voters or ZooKeeper in a command line by one node, if its release can name them. */
+    String shortened(String commandLine) {
+        String store = facts.adminOptions().replaceFirst(" --tls-.*", "");
+        if (!store.startsWith("--voters ") && !store.startsWith("--zookeeper ")) {
+            return commandLine;
+        }
+        return facts.profiles().values().stream()
+                .filter(profile -> profile.running() && isUp(profile.node()))
+                .filter(profile -> profile.part(FindingsPart.NAME).isPresent())
+                .map(Profile::address)
+                .findFirst()
+                .map(address -> commandLine.replace(store, "--address " + address))
+                .orElse(commandLine);
+    }
+
+    List<Finding> findings(Kind kind) {
+        return findings.stream().filter(finding -> finding.kind() == kind).toList();
+    }
+}

@@ -1,0 +1,76 @@
+package dev.handover.ops.internal.verdict;
+
+import dev.handover.NodeId;
+import dev.handover.continuity.internal.risk.RiskText;
+import dev.handover.ops.internal.verdict.GroupState.Service;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Builds the sentences of a verdict. */
+public final class Words {
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
+
+    private Words() {}
+
+    /** Returns the purpose of {@code ha-admin recover}. */
+    static String ifLost(String what) {
+        return "Only if " + what + " is lost for good, stop all nodes, and run this on each host that is left:";
+    }
+
+    /** Returns {@code Node a is}, or {@code Nodes a and b are}. */
+    public static String subject(String noun, Collection<?> names, String one, String several) {
+        return capital(RiskText.named(noun, names)) + " " + (names.size() == 1 ? one : several);
+    }
+
+    static String nodes(Collection<NodeId> nodes) {
+        return RiskText.named("node", nodes);
+    }
+
+    static String groups(Collection<GroupState> groups) {
+        return RiskText.named("group", groups.stream().map(group -> group.id).toList());
+    }
+
+    static String groups(Collection<GroupState> groups, String one, String several) {
+        return capital(groups(groups)) + " " + (groups.size() == 1 ? one : several);
+    }
+
+    /** Returns a sentence for each kind of service, such as {@code Group orders has no leader.} */
+    static String services(Collection<GroupState> groups) {
+        Map<Service, List<GroupState>> alike = groups.stream()
+                .collect(Collectors.groupingBy(group -> group.service, TreeMap::new, Collectors.toList()));
+        return alike.entrySet().stream()
+                .map(each -> groups(each.getValue(), each.getKey().one, each.getKey().several) + ".")
+                .collect(Collectors.joining(" "));
+    }
+
+    /** Returns the texts that are not empty, each as a sentence. */
+    static String sentences(String... texts) {
+        StringBuilder all = new StringBuilder();
+        for (String text : texts) {
+            if (!text.isEmpty()) {
+                all.append(all.isEmpty() ? "" : " ").append(capital(text)).append(text.endsWith(".") ? "" : ".");
+            }
+        }
+        return all.toString();
+    }
+
+    /** Capitalises the first word, unless it is a name such as {@code minInSync} or {@code handover.zone}. */
+    static String capital(String text) {
+        int end = 0;
+        while (end < text.length() && text.charAt(end) >= 'a' && text.charAt(end) <= 'z') {
+            end++;
+        }
+        boolean isWord = end > 0 && (end == text.length() || " ,:".indexOf(text.charAt(end)) >= 0);
+        return isWord ? Character.toUpperCase(text.charAt(0)) + text.substring(1) : text;
+    }
+
+    /** Returns the node of a name that another node has sent; empty if it is no name. */
+    public static Optional<NodeId> node(String name) {
+        return NAME.matcher(name).matches() ? Optional.of(NodeId.of(name)) : Optional.empty();
+    }
+}
