@@ -137,7 +137,7 @@ final class Commands {
                     "plan",
                     "writes the recovery plan of the cluster to stdout, in Markdown",
                     "What runs where, what each failure does, and the commands of each recovery with the names and"
-                            + " places of this cluster. Asks the configuration store only. Keep the plan outside the"
+                            + " places of this cluster. It begins with the verdict of 'status'. Keep the plan outside the"
                             + " cluster.",
                     all(
                             List.of(

@@ -1,5 +1,6 @@
 package dev.handover.examples.admin;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.regex.MatchResult;
@@ -66,6 +67,28 @@ final class Markdown {
         out.append("|---".repeat(head.size())).append("|\n");
         rows.forEach(this::row);
         out.append('\n');
+    }
+
+    /** Adds a table without the columns that have one value in several rows. These follow as a sentence. */
+    void compactTable(List<String> head, List<List<String>> rows) {
+        List<Integer> kept = new ArrayList<>();
+        List<String> common = new ArrayList<>();
+        for (int i = 0; i < head.size(); i++) {
+            int column = i;
+            List<String> values =
+                    rows.stream().map(row -> row.get(column)).distinct().toList();
+            if (values.size() != 1 || column == 0 || rows.size() == 1) {
+                kept.add(column);
+            } else if (!values.get(0).equals("-")) {
+                common.add(head.get(column) + ": " + values.get(0));
+            }
+        }
+        table(
+                kept.stream().map(head::get).toList(),
+                rows.stream().map(row -> kept.stream().map(row::get).toList()).toList());
+        if (!common.isEmpty()) {
+            paragraph("The same for all: " + String.join("; ", common) + ".");
+        }
     }
 
     private void row(List<String> cells) {

@@ -25,7 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the recovery plan of a cluster, from what its configuration store has. */
+/** Writes the recovery plan of a cluster, from what its configuration store has and its nodes report. */
 final class PlanCommand {
     private final SortedMap<GroupId, Configuration> groups;
     private final Map<NodeId, InetSocketAddress> voters;
@@ -57,11 +57,13 @@ final class PlanCommand {
         }
         PlanShell shell = new PlanShell(arguments);
         Markdown out = new Markdown();
+        Nodes.Access access = new Nodes.Access(store, Nodes.cluster(arguments), Nodes.Security.of(arguments));
+        PlanOverview.title(out, Instant.now(), new StatusCommand(access).verdict());
         if (disposable.size() == command.groups.size()) {
             PlanDisposable plan = new PlanDisposable(out, command.facts(arguments), shell);
-            plan.overview(Instant.now());
-            new PlanRecords(out, continuity, shell).write();
+            plan.overview();
             plan.recoveries();
+            new PlanRecords(out, continuity).write();
             output.document("plan", out.toString());
             return ExitCode.DONE;
         } else if (!disposable.isEmpty()) {
@@ -71,10 +73,10 @@ final class PlanCommand {
         }
         PlanFacts facts = command.facts(arguments);
         PlanOverview overview = new PlanOverview(out, facts, shell);
-        overview.write(Instant.now());
-        new PlanRecords(out, continuity, shell).write();
-        overview.prerequisites();
+        overview.beforeProcedures();
         new PlanRecoveries(out, facts, shell).write();
+        overview.afterProcedures();
+        new PlanRecords(out, continuity).write();
         output.document("plan", out.toString());
         overview.gaps().forEach(gap -> output.say("The plan is not complete: " + gap));
         return ExitCode.DONE;

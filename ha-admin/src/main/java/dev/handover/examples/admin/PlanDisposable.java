@@ -5,8 +5,6 @@ import static dev.handover.examples.admin.Markdown.codes;
 import static dev.handover.examples.admin.PlanOverview.link;
 
 import dev.handover.examples.admin.PlanFacts.Archive;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /** Writes the plan for instances without ids and disks, which mostly recover by themselves. */
@@ -27,9 +25,7 @@ final class PlanDisposable {
         this.shell = shell;
     }
 
-    void overview(Instant now) {
-        out.heading(1, "Recovery plan");
-        out.paragraph("Written at " + now.truncatedTo(ChronoUnit.SECONDS) + " by `ha-admin plan`.");
+    void overview() {
         out.paragraph("The application keeps its data in the *groups* "
                 + codes(facts.groups().keySet())
                 + ". Its instances are *disposable*: each has a copy of the groups, but no fixed name and no disk that"
@@ -66,25 +62,23 @@ final class PlanDisposable {
     }
 
     void recoveries() {
-        out.heading(2, "Before you begin");
-        out.list(List.of(PlanOverview.TOOL, PlanOverview.databaseCredentials(shell)));
+        out.heading(2, PlanOverview.PREPARE);
+        out.paragraph("You need " + PlanOverview.TOOL + ". " + PlanOverview.databaseCredentials(shell)
+                + " Paste this first. After each procedure, repeat `ha-admin status` until all groups serve.");
+        out.block("sh", shell.preparation(List.of()));
         out.heading(2, SOME);
         out.paragraph("Let the platform replace them. New instances copy everything from the leaders.");
-        status();
         out.heading(2, ALL);
         given("--start", "Start instances, if the platform does not.");
         out.step("Wait for the store lease and a margin, about 45 s with the default settings. After an orderly stop,"
                 + " there is no wait. An error in the new leader's log names the time of the restored state.");
-        status();
         out.heading(2, AWAY);
         out.paragraph("Bring the database back. **Restart no instance meanwhile**: a new one cannot join, and the"
                 + " archive lacks the latest changes. The groups continue by themselves.");
-        status();
         out.heading(2, RESTORED);
         out.paragraph("**Leave the instances running**, because their copies are newer than the backup. They notice"
                 + " the older state, and continue from the most recent copy. Let the platform replace those that"
                 + " fail their liveness check. The same applies after the promotion of an asynchronous standby.");
-        status();
         again();
     }
 
@@ -95,9 +89,8 @@ final class PlanDisposable {
         given("--stop", "Stop all instances, and keep the platform from starting new ones.");
         out.step("Remove the group. Type its name when the command asks for it. A killed instance counts as running"
                 + " for some more seconds: repeat the command if it is refused for this reason.");
-        out.block("sh", shell.admin("group forget \"${GROUP:?set it to its name}\""));
+        out.block("sh", "ha-admin group forget \"${GROUP:?set it to its name}\"");
         given("--start", "Start the instances.");
-        status();
     }
 
     private void given(String option, String text) {
@@ -105,10 +98,5 @@ final class PlanDisposable {
         if (shell.has(option)) {
             out.block("sh", shell.option(option));
         }
-    }
-
-    private void status() {
-        out.step("Repeat this until each group has a leader and `problems: []`.");
-        out.block("sh", shell.admin("status"));
     }
 }

@@ -9,6 +9,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.examples.admin.PlanFacts.Archive;
 import dev.handover.examples.admin.PlanFacts.Node;
+import dev.handover.ops.OpsVerdict;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -22,9 +23,9 @@ import java.util.stream.Collectors;
 
 /** Writes what runs where, what each loss does, and what a recovery needs. Leaders are left out: they change. */
 final class PlanOverview {
-    static final String TOOL =
-            "Java 17 or newer, bash, and `ha-admin.jar` in the working directory, on each host. It is"
-                    + " built from Handover's sources with `mvn -pl ha-admin -am package -DskipTests`.";
+    static final String TOOL = "Java 17 or newer, bash, and `ha-admin.jar` in the working directory";
+
+    static final String PREPARE = "Prepare";
 
     private static final String NOTHING = "-";
 
@@ -38,56 +39,57 @@ final class PlanOverview {
         this.shell = shell;
     }
 
-    void write(Instant now) {
+    /** Writes the title, and the verdict at this time. Details are left out, because their figures change. */
+    static void title(Markdown out, Instant now, OpsVerdict verdict) {
         out.heading(1, "Recovery plan");
         out.paragraph("Written at " + now.truncatedTo(ChronoUnit.SECONDS) + " by `ha-admin plan`.");
-        out.paragraph(
-                "The application keeps its data in *groups*. Each *node*, a process of the application, has a copy"
-                        + " of its groups. One copy *leads*, and those that are *in sync* can take over from it. "
-                        + (facts.hasVoters()
-                                ? "Some nodes, the *voters*, decide"
-                                : facts.serviceAsSubject() + " decides")
-                        + " which ones these are. **In an emergency, read [Before you begin](#before-you-begin), and then the"
-                        + " section for what has happened.**");
-        losses();
+        out.paragraph("**" + text(verdict.headline()) + "** That was the verdict then. In an emergency, "
+                + link(PREPARE) + " and run `ha-admin status` for the present one.");
+        List<String> problems = VerdictText.urgent(verdict).stream()
+                .map(problem -> (problem.state().id() + ": **" + text(problem.title()) + ".** " + text(problem.remedy())
+                                + (problem.command().isEmpty()
+                                        ? ""
+                                        : " " + text(problem.purpose()) + " " + code(problem.command())))
+                        .strip())
+                .toList();
+        if (!problems.isEmpty()) {
+            out.list(problems);
+        }
+    }
+
+    /** Writes which procedure is for which loss, and what all of them need. */
+    void beforeProcedures() {
+        String recover = link(PlanRecoveries.DISASTER);
+        String archived = facts.archives().isEmpty()
+                ? "**all: no archive is known**"
+                : "what was not archived yet, usually a second or two";
+        List<List<String>> rows = new ArrayList<>(List.of(
+                List.of("a node, or its disk", link(PlanRecoveries.NODE), "none, if another copy is in sync"),
+                List.of(
+                        facts.hasVoters() ? "most voters" : "the data of " + facts.service(),
+                        recover,
+                        "none, if the leader's copy is left"),
+                List.of("all in-sync copies, or a rollback", recover, "what the best other copy lacks"),
+                List.of("all disks", recover, archived)));
+        if (facts.hasOtherSite()) {
+            rows.add(List.of("the other site", link(PlanRecoveries.OTHER_SITE), "usually less than a second"));
+        }
+        out.table(List.of("what is lost", "procedure", "data that is lost"), rows);
+        if (facts.hasOtherSite()) {
+            out.paragraph("**This is the plan of one of two sites**, and counts only its own copies. The other site, "
+                    + code(facts.otherSite()) + ", needs a plan of its own.");
+        }
         if (!gaps().isEmpty()) {
             out.heading(2, "What this plan lacks");
             out.list(gaps());
         }
+        prerequisites();
+    }
+
+    /** Writes what runs where, and what each loss does. */
+    void afterProcedures() {
         places();
         singleLosses();
-    }
-
-    private static String disaster(String what) {
-        return what + ": " + link(PlanRecoveries.DISASTER);
-    }
-
-    private void losses() {
-        String archived = facts.archives().isEmpty()
-                ? "**all data is lost: no archive is known**"
-                : "what was not archived yet, usually a second or two";
-        List<List<String>> rows = new ArrayList<>(List.of(
-                List.of(link(PlanRecoveries.NODE), "see " + link("What the loss of a node or host does"), "none"),
-                List.of(link(PlanRecoveries.DISK), "the same", "none, if another copy is in sync"),
-                List.of(
-                        disaster(PlanRecoveries.store(facts)),
-                        "no failover and no start of a node; groups go on until a node of theirs fails",
-                        "none, if the leader's copy is left"),
-                List.of(disaster(PlanRecoveries.COPIES), "the group stops", "what the best other copy lacks"),
-                List.of(disaster(PlanRecoveries.CLUSTER), "everything stops", archived)));
-        if (facts.hasOtherSite()) {
-            rows.add(List.of(
-                    link(PlanRecoveries.OTHER_SITE),
-                    "the groups that it leads stop until this site takes over",
-                    "what was not copied yet, usually less than a second"));
-        }
-        out.table(List.of("what has happened", "effect", "data that is lost"), rows);
-        if (facts.hasOtherSite()) {
-            out.paragraph(
-                    "**This is the plan of one of two sites**, and the table counts only its own copies. The other"
-                            + " site, " + code(facts.otherSite())
-                            + ", has a copy of each group and needs a plan of its own.");
-        }
     }
 
     static String link(String heading) {
@@ -119,14 +121,13 @@ final class PlanOverview {
 
     private void places() {
         out.heading(2, "What runs where");
-        out.table(
-                List.of("node", "host", "zone", "address", "data directory", "archive", "release", "role"),
+        out.paragraph("Each *node*, a process of the application, has a copy of its *groups* of data. One copy *leads*,"
+                + " and those that are *in sync* can take over. "
+                + (facts.hasVoters() ? "The *voters* decide" : facts.serviceAsSubject() + " decides")
+                + " which ones these are.");
+        out.compactTable(
+                List.of("node", "role", "host", "zone", "address", "data directory", "archive", "release"),
                 facts.nodes().stream().map(PlanOverview::place).toList());
-        out.paragraph(
-                facts.hasVoters()
-                        ? "The setting `voters` of all nodes is " + code(shell.option("--voters")) + "."
-                        : facts.serviceAsSubject() + " is at "
-                                + code(shell.option(facts.hasDatabase() ? Database.OPTION : "--zookeeper")) + ".");
         Map<List<String>, List<GroupId>> alike = new LinkedHashMap<>();
         facts.groups().forEach((group, stored) -> alike.computeIfAbsent(copies(group, stored), any -> new ArrayList<>())
                 .add(group));
@@ -139,14 +140,14 @@ final class PlanOverview {
         Archive archive = node.archive();
         return List.of(
                 code(node.id()),
+                (node.isWitness() ? "witness: only a voter" : node.votes() ? "application, voter" : "application")
+                        + (node.runs() ? "" : "; **did not run**"),
                 known(node.host()),
                 known(node.zone()),
                 known(node.address()),
                 known(node.directory()),
                 archive == null ? NOTHING : code(archive.place()) + (archive.encrypted() ? ", encrypted" : ""),
-                node.release().isEmpty() ? NOTHING : text(node.release()),
-                (node.isWitness() ? "witness: only a voter" : node.votes() ? "application, voter" : "application")
-                        + (node.runs() ? "" : "; **did not run**"));
+                node.release().isEmpty() ? NOTHING : text(node.release()));
     }
 
     private static String known(String value) {
@@ -166,12 +167,14 @@ final class PlanOverview {
     }
 
     private void singleLosses() {
-        out.heading(2, "What the loss of a node or host does");
+        Map<String, List<String>> alike = new LinkedHashMap<>();
+        facts.nodes().forEach(node -> alike.computeIfAbsent(effect(List.of(node)), any -> new ArrayList<>())
+                .add(code(node.id())));
         List<List<String>> rows = new ArrayList<>();
-        facts.nodes().forEach(node -> rows.add(List.of("node " + code(node.id()), effect(List.of(node)))));
+        alike.forEach((effect, nodes) -> rows.add(List.of("node " + String.join(" or ", nodes), effect)));
         together("host ", Node::host, rows);
         together("zone ", Node::zone, rows);
-        out.table(List.of("lost", "effect"), rows);
+        out.table(List.of("if this is lost", "effect"), rows);
         if (!facts.hasVoters()) {
             out.paragraph("This holds while "
                     + (facts.hasDatabase() ? "the database answers." : "most servers of ZooKeeper are left."));
@@ -238,15 +241,14 @@ final class PlanOverview {
                 + (shell.has(Database.DRIVER) ? " The JDBC driver " + code(shell.option(Database.DRIVER)) + "." : "");
     }
 
-    void prerequisites() {
-        out.heading(2, "Before you begin");
+    private void prerequisites() {
+        out.heading(2, PREPARE);
+        out.paragraph(
+                "On each host that you need, work as the user of the application, outside its data directory, with "
+                        + TOOL
+                        + ". No command deletes a copy: delete `_old-*` and `left-N` when all is well. Paste this first:");
+        out.block("sh", shell.preparation(facts.archives()));
         List<String> needs = new ArrayList<>();
-        needs.add(TOOL);
-        needs.add("Work as the user that runs the application, and stay in one working directory outside the data"
-                + " directories. A command for a node is run on the host of that node, all others on any host that"
-                + " reaches the cluster.");
-        needs.add("No command deletes a copy. What is set aside is in a directory `_old-*` or `left-N`; delete"
-                + " it when all is well. If `ha-admin` refuses a command, it has changed nothing, and says why.");
         if (facts.archives().stream().anyMatch(archive -> archive.place().startsWith("file:"))) {
             needs.add("The volume of the archive must be mounted in the same place.");
         }
@@ -260,7 +262,7 @@ final class PlanOverview {
                     + code(PlanShell.KEYS_FILE) + ", one line `NAME:KEY` for each, as in the settings of the nodes.");
         }
         if (shell.has("--tls-trust")) {
-            needs.add("The files that the options `--tls-*` name."
+            needs.add("The files that the variables `HA_ADMIN_TLS_*` name."
                     + (facts.hasVoters()
                             ? " Before you start a voter, set `NODE_CERTIFICATE` and `NODE_KEY` to the PEM files of its node."
                             : ""));
@@ -271,6 +273,8 @@ final class PlanOverview {
             needs.add(
                     "If ZooKeeper needs credentials, set `HANDOVER_ZOOKEEPER_USERNAME` and `HANDOVER_ZOOKEEPER_PASSWORD`.");
         }
-        out.list(needs);
+        if (!needs.isEmpty()) {
+            out.list(needs);
+        }
     }
 }

@@ -10,9 +10,11 @@ import dev.handover.continuity.Dependencies;
 import dev.handover.continuity.Dependency;
 import dev.handover.continuity.Profile;
 import dev.handover.continuity.Proof;
-import dev.handover.continuity.Risk;
 import dev.handover.continuity.Trouble;
-import java.time.temporal.ChronoUnit;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,76 +29,58 @@ import java.util.stream.Stream;
 final class PlanRecords {
     private final Markdown out;
     private final Continuity continuity;
-    private final PlanShell shell;
 
-    PlanRecords(Markdown out, Continuity continuity, PlanShell shell) {
+    PlanRecords(Markdown out, Continuity continuity) {
         this.out = out;
         this.continuity = continuity;
-        this.shell = shell;
     }
 
     void write() {
+        out.heading(2, "What was tested");
         times();
         untested();
-        risks();
         dependencies();
         told();
     }
 
     private void times() {
-        out.heading(2, "How long it took last time");
-        out.table(
-                List.of("failure", "target", "measured", "when", "verdict"),
-                continuity.proofs().stream()
-                        .map(proof -> List.of(
-                                proof.failure().title(),
-                                proof.target() == null ? "none" : proof.target().toMillis() + " ms",
-                                proof.measured().isEmpty() ? "-" : proof.measured(),
-                                proof.last() == null
-                                        ? "never"
-                                        : proof.last()
-                                                .truncatedTo(ChronoUnit.SECONDS)
-                                                .toString(),
-                                proof.stateInWords()))
-                        .toList());
+        List<List<String>> rows = new ArrayList<>();
+        for (Proof proof : continuity.proofs()) {
+            Instant last = proof.last();
+            Duration target = proof.target();
+            if (last != null || target != null) {
+                rows.add(List.of(
+                        proof.failure().title(),
+                        target == null ? "none" : target.toMillis() + " ms",
+                        proof.measured().isEmpty() ? "-" : proof.measured(),
+                        last == null
+                                ? "never"
+                                : LocalDate.ofInstant(last, ZoneOffset.UTC).toString(),
+                        proof.stateInWords()));
+            }
+        }
+        if (!rows.isEmpty()) {
+            out.table(List.of("failure", "target", "measured", "when", "result"), rows);
+        }
     }
 
     private void untested() {
-        out.heading(2, "What was never tested");
         List<String> items = new ArrayList<>();
         for (Proof proof : continuity.proofs()) {
             if (proof.state() == Proof.State.UNPROVEN || proof.state() == Proof.State.OPEN) {
                 items.add(proof.failure().title());
             } else if (proof.state() == Proof.State.TOO_OLD) {
-                items.add(proof.failure().title() + ": not within "
-                        + continuity.targets().maxAge().toDays() + " days");
+                items.add(proof.failure().title() + " (not within "
+                        + continuity.targets().maxAge().toDays() + " days)");
             }
         }
-        items.add("as far as the records can tell, the steps of this plan and the loss of the application's own"
-                + " dependencies");
-        out.list(items);
-    }
-
-    private void risks() {
-        out.heading(2, "Risks");
-        List<Risk> risks = continuity.risks();
-        if (risks.isEmpty()) {
-            out.paragraph("None is known.");
-            return;
-        }
-        out.table(
-                List.of("severity", "risk", "concerns", "remedy"),
-                risks.stream()
-                        .map(risk -> List.of(
-                                risk.severity().id(), risk.kind().title(), text(risk.subject()), text(risk.remedy())))
-                        .toList());
-        out.paragraph("This shows the present ones, with reasons and figures:");
-        out.block("sh", shell.admin("risks"));
+        items.add("the steps of this plan; the loss of the application's dependencies");
+        out.paragraph("No test is recorded of: " + String.join("; ", items) + ". `ha-admin risks` names the drills.");
     }
 
     private void dependencies() {
         out.heading(2, "Dependencies");
-        out.paragraph("A node is out of service while a critical dependency is down. Its groups are critical, too.");
+        out.paragraph("A node is out of service while one of its groups or a critical dependency is down.");
         perNode(
                 List.of("dependency", "critical", "what stops without it", "nodes"),
                 profile -> Dependencies.published(profile).stream()
@@ -106,19 +90,18 @@ final class PlanRecords {
 
     private static List<String> dependency(Dependency one) {
         return List.of(
-                one.kind() + " " + code(one.name()),
+                (one.kind() == Dependency.Kind.COORDINATION_STORE ? "configuration store" : one.kind()) + " "
+                        + code(one.name()),
                 one.critical() ? "yes" : "no",
                 one.stops().isEmpty() ? "not named" : text(String.join(", ", one.stops())));
     }
 
     private void told() {
         out.heading(2, "Who is told");
-        if (!perNode(List.of("trouble", "who is told", "nodes"), profile -> actions(profile, "tell"))) {
-            out.paragraph("**The application tells no one.** Register a notification with `Continuity.tell`.");
-        }
+        boolean tells = perNode(List.of("trouble", "who is told", "nodes"), profile -> actions(profile, "tell"));
         out.paragraph(
-                "A cluster that is lost cannot tell anyone, and who gets the alerts of your monitoring is not known"
-                        + " here. Handover's alert rules for Prometheus are in its file `docs/prometheus/handover-rules.yml`.");
+                (tells ? "" : "**The application tells no one.** Register a notification with `Continuity.tell`. ")
+                        + "A cluster that is lost cannot tell anyone, and the alerts of your monitoring are not known here.");
         perNode(List.of("trouble", "automatic remedy", "nodes"), profile -> actions(profile, "on"));
         perNode(List.of("error budget", "target", "nodes"), profile -> lines(profile, "budgets", 2)
                 .map(budget -> List.of(text(budget[1]), text(budget[0]) + " %"))

@@ -4,23 +4,16 @@ import static dev.handover.examples.admin.Markdown.code;
 import static dev.handover.examples.admin.Markdown.codes;
 import static dev.handover.examples.admin.PlanShell.forEach;
 
+import dev.handover.examples.admin.PlanFacts.Archive;
 import dev.handover.examples.admin.PlanFacts.Node;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Writes the recoveries of a plan. Each has all its steps, so that it can be followed from top to bottom. */
+/** Writes the procedures of a plan, each once. */
 final class PlanRecoveries {
-    static final String NODE = "A node is lost";
-    static final String DISK = "The disk of a node is lost";
-    static final String COPIES = "All in-sync copies of a group are lost";
-    static final String CLUSTER = "The whole cluster is lost";
+    static final String NODE = "Bring a node back";
     static final String DISASTER = "Recover from a disaster";
-    static final String OTHER_SITE = "The other site is lost";
-
-    private static final String EVERYTHING = "! -name '_old-*' ! -name lost+found";
-    private static final String PROBLEMS = " The exit code is 4 if it finds problems.";
+    static final String OTHER_SITE = "Take over from the other site";
 
     private final Markdown out;
     private final PlanFacts facts;
@@ -32,102 +25,59 @@ final class PlanRecoveries {
         this.shell = shell;
     }
 
-    /** Returns the loss of the configuration store in words. */
-    static String store(PlanFacts facts) {
-        return facts.hasVoters() ? "Most voters are lost" : facts.serviceAsSubject() + " is lost";
-    }
-
     void write() {
         node();
-        disk();
         disaster();
         if (facts.hasOtherSite()) {
             otherSite();
         }
     }
 
-    private void otherSite() {
-        out.heading(2, OTHER_SITE);
-        out.paragraph(
-                "The groups that this site leads go on. The others need a take-over, which loses the last commands."
-                        + " **If the other site still serves its clients, and only the link is down, do not"
-                        + " take over.**");
-        out.step("Start the nodes of this site that do not run, and look at their copies." + PROBLEMS);
-        out.block("sh", shell.admin("site status"));
-        out.step("See the most that can be lost. This is refused until the other site has been silent for five"
-                + " seconds.");
-        out.block("sh", shell.admin("site take-over --dry-run"));
-        out.step("Take over. If it names groups that are left, run it again when the application has started. Then send"
-                + " the clients here, unless a load balancer asks for the leader.");
-        out.block("sh", shell.admin("site take-over --confirm take-over"));
-        out.paragraph(
-                "When the other site is back, start its nodes in any order, and restart those that have kept running."
-                        + " They set their logs aside in `left-N`, and follow."
-                        + " When `site status` has the exit code 0 again, this gives the groups back without loss:");
-        out.block("sh", shell.admin("site switch"));
-    }
-
     private void node() {
         out.heading(2, NODE);
-        out.paragraph("Its process or its machine has ended, and its data directory is intact. Nothing is lost.");
-        status("See which node is missing, and whether the others serve." + PROBLEMS);
-        start("Start the missing node, and no other. It catches up by itself.");
-        awaitInSync();
-        out.paragraph("If the node will never come back, remove it from its groups instead:");
+        out.step("**Only if its disk is lost or damaged**, stop the node" + given("--stop") + ", and give it an empty"
+                + " data directory. Do this for one node at a time, while each group has a leader on another"
+                + (facts.hasVoters() ? ", and all other voters vote" : "") + ". Otherwise, see *" + DISASTER + "*.");
+        out.block("sh", PlanShell.setAside());
+        out.step("Start the node" + given("--start") + ". It catches up by itself.");
+        out.step("Repeat `ha-admin status` until its verdict no longer names the node.");
+        out.paragraph("If the node will never come back, remove it instead."
+                + (facts.hasVoters()
+                        ? " For a voter, also name another node in the setting `voters`, and restart the nodes one by"
+                                + " one."
+                        : ""));
         out.block(
                 "sh",
                 forEach(
                         facts.groups().keySet(),
-                        group -> shell.admin(
-                                "member remove --group " + group + " --node \"${NODE:?set it to its id}\"")));
-        if (facts.hasVoters()) {
-            out.paragraph("If it was a voter, name another node in its place in the setting `voters` of all nodes, and"
-                    + " restart them one after the other.");
-        }
-    }
-
-    private void disk() {
-        out.heading(2, DISK);
-        out.paragraph(
-                "Nothing is lost while another node leads. Replace one disk at a time. All steps but the first and"
-                        + " the last are for the node that has lost its disk, and for no other.");
-        status(
-                "Check that each group has a leader on another node. If one has none, and no in-sync node can be started,"
-                        + " go to *" + DISASTER + "*."
-                        + (facts.hasVoters() ? " Check that all other voters vote, too." : "") + PROBLEMS);
-        stop("Stop the node.");
-        out.step("Give it an empty data directory, on a sound disk.");
-        on(facts.instances(), node -> PlanShell.setAside(node, EVERYTHING));
-        start("Start it under the same id. It copies everything from the leaders"
-                + (facts.hasVoters() ? ", and a voter gets its vote again." : "."));
-        awaitInSync();
+                        group -> "ha-admin member remove --group " + group + " --node \"${NODE:?set it to its id}\""));
     }
 
     private void disaster() {
         out.heading(2, DISASTER);
-        out.paragraph("For lost copies, " + (facts.hasVoters() ? "voters" : "data of " + facts.service())
-                + " or hosts, and for volumes that were rolled back. **If the missing data can be brought back, do that"
-                + " instead, and restart no node that still runs.** The command compares all directories"
+        out.paragraph("**If the missing data can be brought back, do that instead, and restart no node that still"
+                + " runs.** The command compares all directories"
                 + (facts.archives().isEmpty() ? "" : " and the archive") + ", and says what is lost before it asks."
-                + (facts.hasOtherSite() ? " **While the other site runs, use its copy** if the command says so." : ""));
-        archives();
-        stop("Stop the nodes that still run, and keep their supervisor from starting them again."
-                + (witnesses().isEmpty() ? "" : " Stop " + witnesses() + ", too.")
+                + (facts.hasOtherSite() ? " **While the other site runs, use its copy** if the command says so." : "")
+                + withoutArchive());
+        String witnesses = witnesses().isEmpty() ? "" : " and " + witnesses();
+        out.step("Stop all nodes" + given("--stop") + witnesses + ", and keep their supervisor from starting them."
                 + (facts.hasVoters()
                         ? ""
                         : " Make sure that " + facts.service() + " runs, empty if its data is lost."));
         out.step("Run this on all hosts at the same time, and answer the question on the first one. On a new disk,"
                 + " create the empty directory first. For hosts that are missing, add `--lost` with their ids. After a"
                 + " rollback, add `--rolled-back`. If it is interrupted, run it again.");
-        String options = recoverOptions();
-        on(
-                facts.nodes(),
-                node -> shell.recover(
-                        node, facts.archives().stream().findFirst().orElse(null), options));
-        start("Start all nodes in any order, without waiting for one to be ready."
-                + (witnesses().isEmpty() ? "" : " Start " + witnesses() + ", too."));
-        status("Repeat this until it finds no problem. If it still does after two minutes, the logs of the application"
-                + " have the reason. Before you let clients in, ask the application for its newest data.");
+        Archive archive = facts.archives().stream().findFirst().orElse(null);
+        for (Node node : facts.nodes()) {
+            String host = node.host().isEmpty()
+                    ? ""
+                    : ", on " + Text.visible(node.host()).replaceAll("[^ -~]", "?");
+            out.block("sh", "# node " + node.id() + host + "\n" + PlanShell.recover(node, archive, recoverOptions()));
+        }
+        out.step("Start all nodes" + given("--start") + witnesses + " in any order, without waiting for one.");
+        out.step("Repeat `ha-admin status` until all groups serve. If they do not after two minutes, the logs have the"
+                + " reason. Before you let clients in, ask the application for its newest data.");
     }
 
     /** Returns what the command would otherwise read from the store, which may be lost. */
@@ -141,20 +91,28 @@ final class PlanRecoveries {
                 + (facts.hasOtherSite() ? " --other-site " + PlanShell.quoted(facts.otherSite()) : "");
     }
 
-    private void archives() {
+    private String withoutArchive() {
         if (facts.archives().isEmpty()) {
             boolean sure = facts.replicas().stream().allMatch(Node::described);
-            out.paragraph("**" + (sure ? "There is no archive" : "No archive is known") + ". When all copies of a group"
-                    + " are lost, its data is lost for good.** Set `handover.archive.store`, or"
-                    + " `HaNode.Builder.archive`, on all nodes, and write this plan again.");
-        } else if (!facts.unarchived().isEmpty()) {
-            out.paragraph("**No archive is known of " + codes(facts.unarchived()) + ".**");
+            return " **" + (sure ? "There is no archive" : "No archive is known") + ". When all copies of a group are"
+                    + " lost, its data is lost for good.**";
         }
+        return facts.unarchived().isEmpty() ? "" : " **No archive is known of " + codes(facts.unarchived()) + ".**";
     }
 
-    private void awaitInSync() {
-        status(
-                "Repeat this until it prints `missing: []`: then the node is in sync. The exit code does not tell that.");
+    private void otherSite() {
+        out.heading(2, OTHER_SITE);
+        out.paragraph("**If the other site still serves its clients, and only the link is down, do not take over.**");
+        out.step("Start the nodes of this site that do not run. Then see the most that can be lost. This is refused"
+                + " until the other site has been silent for five seconds.");
+        out.block("sh", "ha-admin site take-over --dry-run");
+        out.step("Take over. If it names groups that are left, run it again when the application has started. Then send"
+                + " the clients here, unless a load balancer asks for the leader.");
+        out.block("sh", "ha-admin site take-over --confirm take-over");
+        out.paragraph(
+                "When the other site is back, start its nodes in any order, and restart those that have kept"
+                        + " running. When `ha-admin site status` has the exit code 0, this gives the groups back without loss:");
+        out.block("sh", "ha-admin site switch");
     }
 
     private String witnesses() {
@@ -162,31 +120,15 @@ final class PlanRecoveries {
                 facts.nodes().stream().filter(Node::isWitness).map(Node::id).toList());
     }
 
-    private void status(String text) {
-        out.step(text);
-        out.block("sh", shell.admin("status"));
-    }
-
-    private void stop(String text) {
-        given("--stop", text);
-    }
-
-    private void start(String text) {
-        given("--start", text);
-    }
-
-    private void given(String option, String text) {
-        out.step(text);
-        if (shell.has(option)) {
-            on(facts.instances(), node -> Objects.requireNonNull(shell.given(option, node)));
+    /** Returns the operator's commands in parentheses: one, or one for each node if they differ. */
+    private String given(String option) {
+        if (!shell.has(option)) {
+            return "";
         }
-    }
-
-    private void on(List<Node> nodes, Function<Node, String> command) {
-        for (Node node : nodes) {
-            out.paragraph(
-                    "For node " + code(node.id()) + (node.host().isEmpty() ? "" : ", on " + code(node.host())) + ":");
-            out.block("sh", command.apply(node));
-        }
+        List<String> commands = facts.instances().stream()
+                .map(node -> code(shell.given(option, node)))
+                .distinct()
+                .toList();
+        return " (" + String.join(", ", commands) + ")";
     }
 }

@@ -3,6 +3,7 @@ package dev.handover.examples.admin;
 import dev.handover.GroupId;
 import dev.handover.examples.admin.PlanFacts.Archive;
 import dev.handover.examples.admin.PlanFacts.Node;
+import dev.handover.examples.admin.internal.settings.Setting;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class PlanShell {
     static final String KEYS_FILE = "archive-keys.txt";
 
-    private static final String ADMIN = "java -jar ha-admin.jar ";
-    private static final String ADMIN_WITH_SDK = "java -cp 'ha-admin.jar:sdk/*' dev.handover.examples.admin.AdminMain ";
+    private static final String ADMIN = "java -jar ha-admin.jar";
+    private static final String ADMIN_WITH_SDK = "java -cp 'ha-admin.jar:sdk/*' dev.handover.examples.admin.AdminMain";
     private static final List<String> CONNECTION = List.of(
             Database.OPTION,
             Database.DRIVER,
@@ -33,7 +34,7 @@ final class PlanShell {
 
     private final Arguments arguments;
 
-    /** @param arguments those of the command {@code plan}, whose options for the cluster all other commands repeat */
+    /** @param arguments those of the command {@code plan}, whose options for the cluster become variables */
     PlanShell(Arguments arguments) {
         this.arguments = arguments;
     }
@@ -69,21 +70,16 @@ final class PlanShell {
                 : quoted(node.directory());
     }
 
-    /** Returns a command of ha-admin that needs no cluster. */
-    static String offline(String command) {
-        return ADMIN + command;
-    }
-
-    /** Returns a command of ha-admin with the options that find the cluster. */
-    String admin(String command) {
-        return ADMIN + command + connection();
-    }
-
-    private String connection() {
-        return CONNECTION.stream()
-                .filter(arguments::has)
-                .map(option -> " " + option + " " + quoted(arguments.required(option)))
-                .collect(Collectors.joining());
+    /** Returns the lines that let all other commands begin with {@code ha-admin}, and find the cluster. */
+    String preparation(List<Archive> archives) {
+        String tool = archives.stream().anyMatch(PlanShell::needsSdk) ? ADMIN_WITH_SDK : ADMIN;
+        return "ha-admin() { " + tool + " \"$@\"; }\nexport"
+                + CONNECTION.stream()
+                        .filter(arguments::has)
+                        .map(option ->
+                                " " + Setting.ofOption(option).orElseThrow().variable() + "="
+                                        + quoted(arguments.required(option)))
+                        .collect(Collectors.joining());
     }
 
     static boolean needsSdk(Archive archive) {
@@ -91,14 +87,13 @@ final class PlanShell {
     }
 
     /** Returns the command {@code recover} for the host of one node. */
-    String recover(Node node, @Nullable Archive archive, String options) {
-        String command = "recover " + node.id() + "=" + directory(node) + options + connection();
+    static String recover(Node node, @Nullable Archive archive, String options) {
+        String command = "ha-admin recover " + node.id() + "=" + directory(node) + options;
         if (archive == null) {
-            return ADMIN + command;
+            return command;
         }
         String place = archive.isOwn() ? unknown("ARCHIVE", "a place that ha-admin can open") : quoted(archive.place());
-        return (needsSdk(archive) ? ADMIN_WITH_SDK : ADMIN) + command + " --archive " + place
-                + (archive.encrypted() ? " --archive-keys " + KEYS_FILE : "");
+        return command + " --archive " + place + (archive.encrypted() ? " --archive-keys " + KEYS_FILE : "");
     }
 
     /**
@@ -113,11 +108,9 @@ final class PlanShell {
                 + command.apply("\"$group\"") + "\ndone";
     }
 
-    /** Returns the command that the operator has given in {@code --start} or {@code --stop}; null if there is none. */
-    @Nullable
+    /** Returns the command that the operator has given in {@code --start} or {@code --stop}, for a node. */
     String given(String option, Node node) {
-        String command = arguments.get(option);
-        return command == null ? null : command.replace("{node}", node.id().value());
+        return arguments.required(option).replace("{node}", node.id().value());
     }
 
     String option(String option) {
@@ -129,13 +122,11 @@ final class PlanShell {
     }
 
     /**
-     * Returns a command that moves entries of a data directory into a new directory within it, because the data
+     * Returns a command that moves the entries of a data directory into a new directory within it, because the data
      * directory may be a mount point. The node ignores that directory.
-     *
-     * @param which conditions of {@code find}
      */
-    static String setAside(Node node, String which) {
-        return "(mkdir -p " + directory(node) + " && cd " + directory(node) + " && old=$(mktemp -d _old-XXXXXX) &&\n"
-                + "  find . -mindepth 1 -maxdepth 1 " + which + " -exec mv {} \"$old\" ';')";
+    static String setAside() {
+        return "(cd " + unknown("DIRECTORY", "its data directory") + " && old=$(mktemp -d _old-XXXXXX) &&\n"
+                + "  find . -mindepth 1 -maxdepth 1 ! -name '_old-*' ! -name lost+found -exec mv {} \"$old\" ';')";
     }
 }

@@ -159,7 +159,7 @@ class DatabaseCommandsTest {
         stopNodes();
 
         long epoch = ((Number) admin("config show --group g --json").json().get("epoch")).longValue();
-        assertThat(plan).contains("group forget \"${GROUP:?set it to its name}\" --database ");
+        assertThat(plan).contains("group forget \"${GROUP:?set it to its name}\"", "HA_ADMIN_DATABASE=");
         succeed("group forget g --yes-i-lose-data g");
         assertThat(disposable().counter("c").get()).isZero();
         assertThat(nodes.get(0).status(GROUP).orElseThrow().epoch()).isGreaterThan(epoch);
@@ -173,7 +173,7 @@ class DatabaseCommandsTest {
         copy("database", voters);
         assertThat(count(withDisk("a"))).isEqualTo(2);
         assertThat(planWith("`the database`"))
-                .contains("The database is lost", " recover a=", Database.PASSWORD)
+                .contains("the data of the database", " recover a=", Database.PASSWORD)
                 .doesNotContain("ZooKeeper", "voter");
         copy("voters", voters);
         assertThat(count(TestNodes.voter("a", voters, directory.resolve("a")))).isEqualTo(3);

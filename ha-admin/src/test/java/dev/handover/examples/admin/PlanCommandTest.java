@@ -9,11 +9,16 @@ import dev.handover.Tier;
 import dev.handover.continuity.Profiles;
 import dev.handover.continuity.Trouble;
 import dev.handover.harness.Program;
+import dev.handover.ops.OpsItem;
+import dev.handover.ops.OpsLevel;
+import dev.handover.ops.OpsVerdict;
+import dev.handover.ops.OpsVerdict.Problem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
 class PlanCommandTest {
+    private static final int LINES_OF_A_PAGE = 55;
+
     @TempDir
     Path directory;
 
@@ -61,16 +68,17 @@ class PlanCommandTest {
                     .contains(
                             "it's \\$HOME \\| \\`data\\` \\*/b |",
                             "it's the backup`, encrypted",
-                            "| `a`, `b`, `c` | - |");
-            assertThat(section(plan, "What the loss of a node or host does"))
-                    .contains("| node `a` | Each group goes on with 2 copies", "**stops: no in-sync copy is left**");
-            assertThat(section(plan, "What was never tested")).contains("- leader process killed", "- restored from");
-            assertThat(section(plan, "Risks")).contains("replicas on one host", "archive not rehearsed");
+                            "| `a`, `b`, `c` | - |",
+                            "| node `a` or `b` or `c` | Each group goes on with 2 copies",
+                            "**stops: no in-sync copy is left**");
+            assertThat(section(plan, "What was tested")).contains("leader process killed; ", "restored from");
             assertThat(section(plan, "Dependencies"))
                     .contains(
                             "| guard `pay\\|<b>` | yes | check\\*out\\* | `a`, `b`, `c` |",
-                            "coordination store `voters`");
-            assertThat(section(plan, PlanRecoveries.DISASTER)).contains("```sh\nsystemctl start orders\n```");
+                            "configuration store `voters`");
+            assertThat(section(plan, PlanRecoveries.DISASTER)).contains("(`systemctl start orders`)");
+            assertThat(plan).containsOnlyOnce("recover a=").contains("Replicas on one host");
+            assertThat(printedLines(plan)).as("lines on paper").isLessThanOrEqualTo(3 * LINES_OF_A_PAGE);
 
             cluster.count(2);
             assertThat(timeless(cluster.plan(options))).isEqualTo(timeless(plan));
@@ -94,11 +102,48 @@ class PlanCommandTest {
 
             cluster.stop("c");
             Await.until("c is missing", () -> cluster.admin("plan").out().contains("did not run"));
+            assertSameVerdict(cluster, "Node c is missing");
             String reduced = cluster.plan(options);
             assertThat(section(reduced, "What runs where")).contains("| `orders` | `a`, `b` | `c` |", "/c |");
-            assertThat(section(reduced, "What the loss of a node or host does"))
-                    .contains("| node `a` | Most voters are missing. Each group **stops** |");
+            assertThat(section(reduced, "What runs where"))
+                    .contains("| node `a` or `b` | Most voters are missing. Each group **stops** |");
         }
+    }
+
+    /** Counts lines of 100 characters, and half a line between paragraphs. */
+    private static double printedLines(String plan) {
+        return plan.lines()
+                .filter(line -> !line.startsWith("|---"))
+                .mapToDouble(line -> line.isEmpty() || line.startsWith("```") ? 0.5 : Math.ceil(line.length() / 100.0))
+                .sum();
+    }
+
+    /** Compares the pages of two nodes, the status and the plan, with a problem that only one node sees. */
+    private static void assertSameVerdict(PlannedCluster cluster, String title) throws Exception {
+        cluster.model("b").items(() -> List.of(new OpsItem("queues", "mail", OpsLevel.WARN, "long", new TreeMap<>())));
+        Await.until(
+                PlannedCluster.LONG,
+                () -> "the pages agree: " + verdict(cluster, "a") + verdict(cluster, "b"),
+                () -> verdict(cluster, "a").equals(verdict(cluster, "b")));
+        OpsVerdict shown = verdict(cluster, "a");
+        assertThat(shown.problems()).extracting(Problem::title).contains(title, "mail (queues) needs attention");
+
+        String page = cluster.model("a").snapshot().toJson();
+        assertThat(cluster.admin("status", "--json").json().get("verdict"))
+                .isEqualTo(StrictJson.object(page.substring(0, page.indexOf(",\"groups\":")) + "}")
+                        .get("verdict"));
+        String status = cluster.admin("status").out();
+        String plan = cluster.admin("plan").out();
+        assertThat(status).contains(shown.headline());
+        assertThat(plan).contains(shown.headline());
+        for (Problem problem : VerdictText.urgent(shown)) {
+            assertThat(status).contains(problem.title(), problem.detail(), problem.remedy(), problem.command());
+            assertThat(plan).contains(Markdown.text(problem.title()), Markdown.text(problem.remedy()));
+        }
+    }
+
+    private static OpsVerdict verdict(PlannedCluster cluster, String node) {
+        return cluster.model(node).snapshot().verdict();
     }
 
     @Test

@@ -10,10 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -27,7 +28,8 @@ final class PlanReader implements AutoCloseable {
     static final String[] OPTIONS = {"--start", "start {node}", "--stop", "stop {node}"};
 
     private static final Pattern PIECE =
-            Pattern.compile("(?ms)^\\*\\*Step \\d+\\.\\*\\* (.*?)$|^For node `(.*?)`|^```sh\n(.*?)\n```$");
+            Pattern.compile("(?ms)^\\*\\*Step \\d+\\.\\*\\* (.*?)$|^```sh\n(?:# node (\\w+)[^\n]*\n)?(.*?)\n```$");
+    private static final Pattern GIVEN = Pattern.compile("`(start|stop) (\\w+)`");
 
     private final PlannedCluster cluster;
     private final Path work;
@@ -63,39 +65,39 @@ final class PlanReader implements AutoCloseable {
 
     /** Returns the text from a heading to the next one. */
     static String section(String plan, String heading) {
-        Matcher section = Pattern.compile("(?ms)^#+ " + Pattern.quote(heading) + "\n(.*?)(?=^#+ |\\z)")
+        Matcher section = Pattern.compile("(?ms)^#+ " + Pattern.quote(heading) + "\n(.*?)(?=^## |\\z)")
                 .matcher(plan);
         assertThat(section.find()).as(heading).isTrue();
         return section.group(1);
     }
 
+    /** Types what the plan says to paste first. */
+    void prepare(String plan) throws Exception {
+        type(section(plan, PlanOverview.PREPARE).split("```(sh)?", -1)[1]);
+    }
+
     /**
      * Follows all steps.
      *
-     * @param applies whether a command applies, by the text of its step and its node
+     * @param applies whether a node is started and stopped
      */
-    void follow(String section, BiPredicate<String, String> applies) throws Exception {
-        String step = "";
-        String node = "";
-        List<String> done = new ArrayList<>();
+    void follow(String section, Predicate<String> applies) throws Exception {
+        int steps = 0;
         Matcher piece = PIECE.matcher(section);
         while (piece.find()) {
             if (piece.group(1) != null) {
                 typeTogether();
-                step = piece.group(1);
-                node = "";
+                carryOut(piece.group(1), applies);
+                steps++;
             } else if (piece.group(2) != null) {
-                node = piece.group(2);
-            } else if (node.isEmpty() || applies.test(step, node)) {
-                if (step.contains("create the empty directory")) {
-                    Files.createDirectories(cluster.data(node));
-                }
-                carryOut(piece.group(3), step);
-                done.add(piece.group(3));
+                Files.createDirectories(cluster.data(piece.group(2))); // "on a new disk, create the empty directory"
+                together.add(piece.group(3));
+            } else {
+                assertThat(type(piece.group(3))).as(piece.group(3)).doesNotContain("ha-admin: ");
             }
         }
         typeTogether();
-        assertThat(done).hasSizeGreaterThan(2);
+        assertThat(steps).isGreaterThan(1);
     }
 
     /** Runs the commands for several hosts at the same time, and answers the question. */
@@ -108,20 +110,19 @@ final class PlanReader implements AutoCloseable {
         }
     }
 
-    private void carryOut(String command, String step) throws Exception {
-        if (command.startsWith("start ")) {
-            cluster.start(command.substring("start ".length()));
-        } else if (command.startsWith("stop ")) {
-            cluster.stop(command.substring("stop ".length()));
-        } else if (step.contains("at the same time")) {
-            together.add(command);
-        } else if (step.contains("exit code is 4")) {
-            type(command + "; [[ $? = [04] ]]");
-        } else if (step.startsWith("Repeat")) {
+    /** Does what the text of a step says. */
+    private void carryOut(String step, Predicate<String> applies) throws Exception {
+        for (MatchResult given : GIVEN.matcher(step).results().toList()) {
+            if (applies.test(given.group(2)) && given.group(1).equals("start")) {
+                cluster.start(given.group(2));
+            } else if (applies.test(given.group(2))) {
+                cluster.stop(given.group(2));
+            }
+        }
+        if (step.startsWith("Repeat `ha-admin status`")) {
             cluster.awaitInSync();
-            type("well=no; for i in $(seq 20); do " + command + " && well=yes && break; done; [ $well = yes ]");
-        } else {
-            assertThat(type(command)).as(command).doesNotContain("ha-admin: "); // a loop has only its last exit code
+            type("for i in $(seq 20); do ha-admin status > verdict; grep -Eq 'serves?[.] (All|Both|1 node)' verdict"
+                    + " && ! grep -q '^[a-z]*: Node' verdict && break; done; cat verdict; [ $i != 20 ]");
         }
     }
 

@@ -3,6 +3,7 @@ package dev.handover.examples.admin;
 import static dev.handover.examples.admin.PlanReader.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.replication.HaNode;
@@ -41,11 +42,12 @@ class PlanRecoveriesTest {
             cluster.count(2);
             cluster.awaitArchive();
             String plan = cluster.plan(PlanReader.OPTIONS);
+            stranger.prepare(plan);
             for (String node : nodes) {
                 cluster.loseDisk(node);
             }
 
-            stranger.follow(section(plan, PlanRecoveries.DISASTER), (step, node) -> true);
+            stranger.follow(section(plan, PlanRecoveries.DISASTER), node -> true);
 
             cluster.count(3);
         }
@@ -72,6 +74,7 @@ class PlanRecoveriesTest {
                 PlanReader stranger = new PlanReader(cluster, directory.resolve("work"))) {
             cluster.count(1);
             String plan = cluster.plan(PlanReader.OPTIONS);
+            stranger.prepare(plan);
             cluster.loseDisk("a");
             cluster.loseDisk("b");
             witness.close();
@@ -79,8 +82,8 @@ class PlanRecoveriesTest {
             assertThat(section(plan, "What this plan lacks")).contains("is a witness", "`DIRECTORY_w`");
             stranger.type(
                     "DIRECTORY_w=" + PlanShell.quoted(directory.resolve("w").toString()));
-            String untilTheStart = section(plan, PlanRecoveries.DISASTER).split("Repeat this", -1)[0];
-            stranger.follow(untilTheStart, (step, node) -> true);
+            String untilTheStart = section(plan, PlanRecoveries.DISASTER).split("\\*\\*Step 4", -1)[0];
+            stranger.follow(untilTheStart, node -> true);
 
             cluster.count(2);
         } finally {
@@ -95,24 +98,57 @@ class PlanRecoveriesTest {
                 PlanReader stranger = new PlanReader(cluster, directory.resolve("work"))) {
             cluster.count(1);
             String plan = cluster.plan(PlanReader.OPTIONS);
+            stranger.prepare(plan);
             String[] lostNode = section(plan, PlanRecoveries.NODE).split("If the node will never come back", -1);
 
             cluster.stop("c");
-            stranger.follow(lostNode[0], (step, node) -> node.equals("c"));
+            stranger.follow(lostNode[0].substring(lostNode[0].indexOf("**Step 2")), "c"::equals);
             cluster.count(2);
 
-            cluster.loseDisk("c");
-            stranger.follow(section(plan, PlanRecoveries.DISK), (step, node) -> node.equals("c"));
+            stranger.type("DIRECTORY=" + PlanShell.quoted(cluster.data("c").toString()));
+            stranger.follow(lostNode[0], "c"::equals);
+            assertThat(cluster.data("c")).isDirectoryContaining("glob:**/_old-*");
             cluster.count(3);
 
             cluster.loseDisk("b");
             cluster.loseDisk("c");
-            stranger.follow(section(plan, PlanRecoveries.DISASTER), (step, node) -> true);
+            stranger.follow(section(plan, PlanRecoveries.DISASTER), node -> true);
             cluster.count(4);
 
             cluster.stop("c");
             assertThat(stranger.type("NODE=c\n" + lostNode[1].split("```(sh)?", -1)[1]))
                     .contains("removed: [c]");
+        }
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void shouldRecoverFromLostVotersWithTheCommandOfThePage() throws Exception {
+        try (PlannedCluster cluster = withVoters(ALL, "orders");
+                PlanReader stranger = new PlanReader(cluster, directory.resolve("work"))) {
+            cluster.count(1);
+            stranger.prepare(cluster.plan());
+            cluster.loseDisk("b");
+            cluster.loseDisk("c");
+            String command = Await.value(
+                    "both are missing",
+                    () -> cluster.model("a")
+                            .snapshot()
+                            .verdict()
+                            .problems()
+                            .get(0)
+                            .command(),
+                    shown -> shown.contains("--lost b,c"));
+
+            cluster.stop("a");
+            stranger.type("echo yes | "
+                    + command.replace(
+                            "DATA_DIRECTORY", PlanShell.quoted(cluster.data("a").toString())));
+            for (String node : ALL) {
+                cluster.start(node);
+            }
+
+            cluster.count(2);
         }
     }
 
@@ -125,17 +161,18 @@ class PlanRecoveriesTest {
                 PlanReader stranger = new PlanReader(cluster, directory.resolve("work"))) {
             cluster.count(1);
             String plan = cluster.plan(PlanReader.OPTIONS);
+            stranger.prepare(plan);
 
             cluster.stop("b");
             cluster.stop("a");
             zooKeeper = emptied(zooKeeper, "second");
-            stranger.follow(section(plan, PlanRecoveries.DISASTER), (step, node) -> true);
+            stranger.follow(section(plan, PlanRecoveries.DISASTER), node -> true);
             cluster.count(2);
 
             cluster.loseDisk("a");
             cluster.loseDisk("b");
             zooKeeper = emptied(zooKeeper, "third");
-            stranger.follow(section(plan, PlanRecoveries.DISASTER), (step, node) -> true);
+            stranger.follow(section(plan, PlanRecoveries.DISASTER), node -> true);
             cluster.count(3);
         } finally {
             zooKeeper.close();

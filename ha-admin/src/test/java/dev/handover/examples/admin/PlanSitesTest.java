@@ -46,7 +46,7 @@ class PlanSitesTest {
             assertThat(section(leading, PlanRecoveries.DISASTER)).contains("While the other site runs, use its copy");
             assertThat(second.plan())
                     .contains("| the other site, which leads | `b` |", "this site cannot take it over")
-                    .contains("site take-over --dry-run --voters " + sites[1])
+                    .contains("ha-admin site take-over --dry-run", "HA_ADMIN_VOTERS=" + sites[1])
                     .doesNotContain("`other-site`", "no in-sync copy is left");
         }
     }
@@ -60,10 +60,11 @@ class PlanSitesTest {
             first.count(1);
             second.awaitInSync();
             String[] parts = section(second.plan(), PlanRecoveries.OTHER_SITE).split("When the other site is back", -1);
+            stranger.prepare(second.plan());
             first.loseDisk("a");
             awaitDone(second, "site take-over --dry-run");
 
-            stranger.follow(parts[0], (step, node) -> true);
+            stranger.follow(parts[0], node -> true);
             second.count(2);
 
             first.start("a");

@@ -10,6 +10,7 @@ import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStores;
 import dev.handover.continuity.Profile;
 import dev.handover.guard.Guard;
+import dev.handover.ops.OpsModel;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import java.io.IOException;
@@ -39,6 +40,7 @@ final class PlannedCluster implements AutoCloseable {
     private final List<GroupId> groups;
     private final boolean archived;
     private final Map<String, HaNode> nodes = new TreeMap<>();
+    private final Map<String, OpsModel> models = new TreeMap<>();
     private Consumer<HaNode.Builder> settings = builder -> {};
     private Duration failureTimeout = Duration.ofSeconds(10); // no failover on a busy machine
 
@@ -67,6 +69,10 @@ final class PlannedCluster implements AutoCloseable {
         return directory.resolve("it's $HOME | `data` *").resolve(node);
     }
 
+    OpsModel model(String name) {
+        return models.get(name);
+    }
+
     HaNode node(String name) {
         return nodes.get(name);
     }
@@ -86,6 +92,7 @@ final class PlannedCluster implements AutoCloseable {
                 .commandTimeout(Duration.ofSeconds(60))
                 .start();
         nodes.put(name, node);
+        models.put(name, OpsModel.of(node));
         node.continuity().dependencies().add(Guard.named("pay|<b>").critical().build(), "check*out*");
         if (groups.size() > 1 && node.voterStatus().isPresent()) {
             node.leadership("nightly"); // a group without commands
@@ -99,6 +106,7 @@ final class PlannedCluster implements AutoCloseable {
     void stop(String name) {
         HaNode node = nodes.remove(name);
         if (node != null) {
+            models.remove(name).close();
             node.close();
         }
     }
