@@ -20,7 +20,7 @@ class SecondSitePageIT {
     Path directory;
 
     @Test
-    void shouldLoseTheFirstSiteTakeOverAndSwitchBack() throws Exception {
+    void shouldLoseTheFirstSiteTakeOverSwitchBackAndRemoveIt() throws Exception {
         String script = Pattern.compile("(?s)```sh\n(.*?)```")
                 .matcher(ProjectFiles.page("second-site.md"))
                 .results()
@@ -47,7 +47,11 @@ class SecondSitePageIT {
                         "kv on b1: this site follows, the copy is at most ",
                         "kv: this site leads, and has kept the entries up to ",
                         "kv: node a1 of the other site serves; no command was lost",
-                        "3.20\n2.90\n");
+                        "3.20\n2.90\n",
+                        "kv: node b1 of the other site serves; no command was lost",
+                        "8\n",
+                        "problems: []",
+                        "Group kv serves. 1 node is up.");
         assertThat(directory.resolve("data/a1/kv/left-1/why.txt")).content().contains("gave way to the other one");
     }
 }
