@@ -47,6 +47,7 @@ class StateJarIT {
                 .with("--threads 2 --warm 0 --rounds 1 --slice 200 --idle 1 --kills 1".split(" "))
                 .with("--jvm", String.join(" ", Program.SHORT_LIVED))
                 .with("--setting", "failureTimeout=PT5S") // on a busy machine, too, all replicas stay in sync
+                .with("--setting", "heartbeat=PT0.05S") // a read lease needs two of them
                 .with(options.split(" "))
                 .in(directory)
                 .limit(Duration.ofMinutes(5))
