@@ -180,6 +180,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
     public void notBefore(CompletableFuture<?> future) {
         incidents.notBefore(future);
         clocks.notBefore(future);
+        ownProfile.notBefore(future);
     }
 
     /** Starts to record. Has no effect if the store keeps no records. */

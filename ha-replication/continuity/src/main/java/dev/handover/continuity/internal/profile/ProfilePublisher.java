@@ -56,6 +56,11 @@ public final class ProfilePublisher implements ProfileSource, AutoCloseable {
         contributions = new Contributions(self);
     }
 
+    /** Postpones the first profile until the future is complete, unless {@link #facts} asks for it. */
+    public void notBefore(CompletableFuture<?> future) {
+        tick.notBefore(future);
+    }
+
     /** Begins to publish. The first profile is made a second later, when the node has usually joined its groups. */
     public void start(ProfileHost host, RecordStore records) {
         ProfileCollector maker = new ProfileCollector(Platform.of(environment), host, contributions);
