@@ -55,7 +55,7 @@ final class MessageCodec {
             return Wire.READ_INDEX_REQUEST;
         } else if (message instanceof ReadIndexReply) {
             return Wire.READ_INDEX_REPLY;
-        } else if (message instanceof Mismatch) {
+        } else if (message instanceof Mismatch || message instanceof Message.OfFollowerLease) {
             return Wire.MISMATCH;
         } else if (message instanceof Stale) {
             return Wire.STALE;
@@ -126,7 +126,7 @@ final class MessageCodec {
             return 2 * 8;
         } else if (message instanceof Message.Beat beat) {
             return 8 + 1 + 2 * 4 + 8L * (beat.led().size() + beat.followed().size());
-        } else if (message instanceof Mismatch) {
+        } else if (message instanceof Mismatch || message instanceof Message.OfFollowerLease) {
             return 5 * 8;
         } else if (message instanceof Join) {
             return 8 + 16 + 8 + 8 + 4 + 1;
@@ -235,6 +235,8 @@ final class MessageCodec {
         } else if (message instanceof LeaseGranted granted) {
             out.writeLong(granted.epoch());
             out.writeLong(granted.sentNanos());
+        } else if (message instanceof Message.OfFollowerLease ofLease) {
+            LeaseCodec.encode(ofLease, out);
         } else if (message instanceof Forward forward) {
             CommandCodec.encodeProposals(forward.proposals(), out);
         } else if (message instanceof Replies replies) {
@@ -286,12 +288,12 @@ final class MessageCodec {
                     case Wire.APPEND -> decodeAppend(in);
                     case Wire.ACK -> new Ack(in.i64("ack.epoch"), in.i64("ack.durableIndex"), in.i64("ack.round"));
                     case Wire.MISMATCH ->
-                        new Mismatch(
+                        LeaseCodec.decode(new Mismatch(
                                 in.i64("mismatch.epoch"),
                                 in.i64("mismatch.prevIndex"),
                                 in.i64("mismatch.hintIndex"),
                                 in.i64("mismatch.hintEpoch"),
-                                in.i64("mismatch.round"));
+                                in.i64("mismatch.round")));
                     case Wire.PREPARE ->
                         new Message.Prepare(
                                 in.i64("prepare.epoch"), in.i64("prepare.index"), in.i64("prepare.indexEpoch"));

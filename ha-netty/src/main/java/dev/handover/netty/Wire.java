@@ -39,6 +39,8 @@ import dev.handover.netty.internal.Inquiry;
  *             RESTING with the epoch READINESS + 1, 2 or 3 means ready, applying or stopping | appliedIndex i64
  *             RESTING with the epoch READINESS + 4 means that the sender wants a spare replica | epoch i64
  *             (an older release takes it for an answer of another epoch, and ignores it)
+ *             MISMATCH with the epoch READINESS + 16 to 19 means that a follower's lease is wanted, lent, recalled or
+ *             returned | the fields of that record, filled with zeros (an older release ignores it in the same way)
  *             SNAPSHOT_CHUNK with the id "timings" (filled with zeros) and offset 0 has a node's timings as its data
  *             (an older release drops it, because it has not joined the group that it names)
  *             SNAPSHOT_CHUNK with the id "site" (filled with zeros) and offset 0 has a message between two sites

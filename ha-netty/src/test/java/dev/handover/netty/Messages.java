@@ -187,7 +187,11 @@ final class Messages {
                     new ReadIndexRequest(n.get(0)),
                     new ReadIndexReply(n.get(0), n.get(1)),
                     new LeaseRequest(n.get(0), n.get(1), n.get(2)),
-                    new LeaseGranted(n.get(0), n.get(1)));
+                    new LeaseGranted(n.get(0), n.get(1)),
+                    new Message.LeaseWanted(n.get(0), n.get(1), n.get(2)),
+                    new Message.LeaseLent(n.get(0), n.get(1)),
+                    new Message.LeaseRecall(n.get(0), n.get(1)),
+                    new Message.LeaseReturned(n.get(0), n.get(1)));
             return one.get((int) Long.remainderUnsigned(n.get(5), one.size()));
         });
     }

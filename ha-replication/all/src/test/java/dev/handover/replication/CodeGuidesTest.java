@@ -90,7 +90,7 @@ class CodeGuidesTest {
         }
         assertThat(wrong).isEmpty();
         assertThat(rules)
-                .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, 29)
+                .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, 30)
                         .mapToObj(rule -> "R" + rule)
                         .toList());
     }

@@ -20,6 +20,11 @@ final class ConfigurationAgent {
     /** The answer to the proposal was lost. */
     private boolean inDoubt;
 
+    /** R30: the proposal is not sent yet, because followers have leases. It counts as in progress. */
+    private boolean withheld;
+
+    private long recalledNanos;
+
     private boolean reading;
     /** A read was requested while an earlier one was in progress, which may miss what caused the request. */
     private boolean readAgain;
@@ -115,7 +120,33 @@ final class ConfigurationAgent {
         proposal = next;
         proposalVersion = expectedVersion;
         inDoubt = false;
-        state.effects.add(new Effect.CompareAndSet(expectedVersion, next));
+        withheld = !state.lent.haveEnded(state.now); // R30
+        if (withheld) {
+            recallLeases();
+        } else {
+            state.effects.add(new Effect.CompareAndSet(expectedVersion, next));
+        }
+    }
+
+    private void recallLeases() {
+        recalledNanos = state.now;
+        state.lent.recallAll();
+    }
+
+    /** R30: sends the proposal that has waited for the leases of followers, if they have ended. */
+    void sendWithheld() {
+        Configuration next = proposal;
+        if (!withheld || next == null) {
+            return;
+        }
+        if (state.highestEpoch >= next.epoch()) {
+            proposal = null; // another replica has made that epoch
+        } else if (state.lent.haveEnded(state.now)) {
+            withheld = false;
+            state.effects.add(new Effect.CompareAndSet(proposalVersion, next));
+        } else if (state.now - recalledNanos >= state.options.heartbeatNanos()) {
+            recallLeases();
+        }
     }
 
     void casCompleted(Event.CasCompleted event) {
@@ -179,6 +210,7 @@ final class ConfigurationAgent {
     }
 
     void tick() {
+        sendWithheld();
         if (state.now >= retryAtNanos) {
             retryAtNanos = Long.MAX_VALUE;
             read();

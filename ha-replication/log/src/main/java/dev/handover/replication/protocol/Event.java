@@ -82,7 +82,8 @@ public sealed interface Event {
 
     /**
      * Reads that may be answered under a lease (R16). {@link Effect.ReadLeased} answers each of them. If there is no
-     * lease, or this replica does not lead, they are answered like {@link Read}.
+     * lease, or a follower has entries that it does not know to be committed (R30), they are answered like {@link
+     * Read}.
      */
     record ReadLeased(List<Long> readIds) implements Event {}
 

@@ -34,6 +34,11 @@ final class FollowerProgress {
 
     long grantedNanos;
 
+    /** R30: like {@link #grantedNanos}, for grants that no {@code Goodbye} ends. */
+    long firmNanos = Long.MIN_VALUE;
+    /** R30: the replica gets a lease only if it has reached this index since it last asked; negative before that. */
+    long leaseTarget = -1;
+
     /** R21: neither side expects heartbeats from the other, and the replica's node vouches for it. */
     boolean resting;
     /** R21: the replica was asked to rest, and nothing was sent to it since. */
@@ -128,6 +133,7 @@ final class FollowerProgress {
         match = 0;
         ackedRound = 0;
         granted = false;
+        firmNanos = Long.MIN_VALUE;
         sentCommit = 0;
         probing = false;
         forgetInFlight();

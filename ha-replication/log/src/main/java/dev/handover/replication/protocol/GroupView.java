@@ -22,7 +22,9 @@ final class GroupView {
         /** The round of reads that it has confirmed (R16). */
         ROUND,
         /** The time of the last request for a lease that it has granted (R16). */
-        GRANT
+        GRANT,
+        /** The same for grants on which the leases of followers may rest (R30). */
+        FIRM_GRANT
     }
 
     final Map<ReplicaId, FollowerProgress> followers = new TreeMap<>();
@@ -71,6 +73,8 @@ final class GroupView {
             return NOTHING;
         } else if (answer == Answer.GRANT) {
             return follower.granted ? follower.grantedNanos : NOTHING;
+        } else if (answer == Answer.FIRM_GRANT) {
+            return follower.firmNanos;
         }
         return answer == Answer.INDEX ? follower.match : follower.ackedRound;
     }

@@ -447,6 +447,22 @@ final class Leadership {
         }
     }
 
+    /** R30: a follower has given a firm grant, and asks for a lease of its own. */
+    void leaseWanted(ReplicaId from, Message.LeaseWanted wish) {
+        FollowerProgress follower = heard(from);
+        if (follower != null && wish.epoch() == group.configuration.epoch()) {
+            follower.firmNanos = Math.max(follower.firmNanos, wish.sentNanos());
+            if (state.options.leases().followers() && lease() != null && !state.storeLease.isRequired()) {
+                quorum.lendTo(follower, wish.requestId());
+            }
+        }
+    }
+
+    /** R30: commits may have waited for the follower that has returned its lease. */
+    void leaseReturned() {
+        quorum.advance();
+    }
+
     /** R16: answers at once if the request itself is confirmation enough, or there is a lease. */
     void readIndexRequested(ReplicaId from, Message.ReadIndexRequest request) {
         ReplicaId witness = request.confirms() ? from : null;
@@ -568,8 +584,10 @@ final class Leadership {
         if (!state.epochIsDurable()) {
             return;
         }
-        if (!quorum.isReconciled() || quorum.hasIntent()) {
-            quorum.advance(); // grants, or the wait for another in-sync set, may have ended
+        if (!quorum.isReconciled()
+                || quorum.hasIntent()
+                || state.options.leases().followers()) {
+            quorum.advance(); // grants, leases, or the wait for another in-sync set, may have ended
         }
         if (quorum.isServing()) {
             state.leases.renew(group.configuration, followers.values());

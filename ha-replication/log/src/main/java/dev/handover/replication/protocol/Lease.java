@@ -1,11 +1,11 @@
 package dev.handover.replication.protocol;
 
 /**
- * The right of a leader to answer a read without asking other replicas (R16). It is checked <em>after</em> the read was
+ * The right of a replica to answer a read without asking others (R16, R30). It is checked <em>after</em> the read was
  * executed, with a clock that is read at that moment. A pause at any earlier point therefore makes the read wait for a
  * confirmation round, but never stale.
  *
- * @param term number of the leader's lease, from 1; {@link Effect.LeaseDropped} ends it and all earlier ones
+ * @param term number of the replica's lease, from 1; {@link Effect.LeaseDropped} ends it and all earlier ones
  * @param untilNanos end of the lease on the clock of {@link Event.Tick}; from then on another leader may have
  *     committed something
  */

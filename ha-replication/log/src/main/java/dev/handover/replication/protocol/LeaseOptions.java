@@ -11,8 +11,9 @@ import java.time.Duration;
  * @param drift by which fraction another replica's clock may run faster than this one's, at most; default 0.1. The
  *     leader uses a grant for {@code period × (1 − drift)}. Too small: a read may be stale when clocks differ by more.
  *     Too big: leases end between two heartbeats
+ * @param followers whether this replica asks for a lease of its own as follower, and lends such leases as leader (R30)
  */
-public record LeaseOptions(long periodNanos, double drift) {
+public record LeaseOptions(long periodNanos, double drift, boolean followers) {
     /** No leases. */
     public static final LeaseOptions OFF = new LeaseOptions(0, 0.1);
 
@@ -30,6 +31,11 @@ public record LeaseOptions(long periodNanos, double drift) {
             throw new IllegalArgumentException(
                     "a drift allowance of " + drift + " is not in 0 to 1; 0.1 allows clocks that differ by a tenth");
         }
+    }
+
+    /** Creates settings in which only the leader has a lease. */
+    public LeaseOptions(long periodNanos, double drift) {
+        this(periodNanos, drift, false);
     }
 
     /** Returns for how long a leader relies on a grant with this period. */

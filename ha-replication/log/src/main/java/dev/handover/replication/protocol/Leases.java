@@ -1,7 +1,10 @@
 package dev.handover.replication.protocol;
 
 import dev.handover.Configuration;
+import dev.handover.NodeId;
+import dev.handover.replication.protocol.internal.state.BorrowedLease;
 import java.util.Collection;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,9 +13,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A grant is counted from the time at which the leader sent its request, on the leader's clock, less the allowance
  * for drift. The object exists as long as the replica, so that terms never repeat.
+ *
+ * <p>A leader may lend a part of its lease to followers, for which its commits then wait (R30), after I. Moraru, D.
+ * Andersen and M. Kaminsky, "Paxos Quorum Leases", 2014.
  */
 final class Leases {
     private final ReplicaState state;
+    private final BorrowedLease borrowed = new BorrowedLease();
     private long term = 1;
     /** A read may rely on this term. */
     private boolean used;
@@ -70,11 +77,69 @@ final class Leases {
         return new Lease(term, grantedNanos + usable);
     }
 
+    // ---- leases of followers (R30)
+
+    /**
+     * Lends a lease that ends no later than the leader's own.
+     *
+     * @param requestedNanos time of the last request that enough members have granted firmly
+     */
+    void lend(Configuration configuration, long requestedNanos, FollowerProgress to, long requestId) {
+        Lease own = current(configuration, requestedNanos);
+        if (own != null && clockTrusted) {
+            long lentNanos = Math.min(own.untilNanos() - state.now, state.options.failureTimeoutNanos()); // R30
+            state.lent.lend(to.id, configuration.epoch(), state.now + lentNanos);
+            if (to.match >= state.commitIndex) { // R30: otherwise commits wait for it, and it gets the next one
+                long usable = state.options.leases().usable(lentNanos);
+                state.send(to.id.node(), new Message.LeaseLent(requestId, usable));
+            }
+        }
+    }
+
+    /** Asks the leader for a lease, after this follower has granted it one. */
+    void ask(NodeId leader, Message.LeaseRequest granted) {
+        long requestId = state.ids.get().getLeastSignificantBits(); // a lease for an earlier process matches none
+        borrowed.asked(requestId, state.now);
+        state.send(leader, new Message.LeaseWanted(granted.epoch(), granted.sentNanos(), requestId));
+    }
+
+    /** Takes a lease of the leader, for no longer than this node watches its clocks. */
+    void borrow(Message.LeaseLent lease) {
+        long longest = state.options.leases().periodNanos();
+        borrowed.lent(lease.requestId(), Math.min(lease.durationNanos(), longest));
+    }
+
+    /**
+     * Answers reads by this follower's lease, and returns whether it has. It does not while one of its entries may be
+     * committed without its knowledge, because the leader answers that question sooner than it commits.
+     */
+    boolean answerAsFollower(List<Long> readIds) {
+        Lease lease = state.commitIndex >= state.log.lastIndex() ? borrowed() : null; // R30
+        if (lease == null) {
+            return false;
+        }
+        for (long readId : readIds) {
+            state.effects.add(new Effect.ReadLeased(readId, state.commitIndex, lease));
+        }
+        return true;
+    }
+
+    /** Returns this follower's lease, or null if it has none. */
+    @Nullable
+    Lease borrowed() {
+        if (state.now >= borrowed.untilNanos()) {
+            return null;
+        }
+        used = true;
+        return new Lease(term, borrowed.untilNanos());
+    }
+
     /**
      * Ends the current term, so that no read relies on it any more. Must be called before any action that could let a
      * replica commit that has granted nothing, or was released from its grant.
      */
     void drop() {
+        borrowed.giveUp();
         if (used) {
             state.effects.add(new Effect.LeaseDropped(term));
             used = false;

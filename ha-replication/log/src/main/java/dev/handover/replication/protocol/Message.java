@@ -263,6 +263,30 @@ public sealed interface Message {
     /** Sent to the leader of {@code epoch}: grants the lease that was requested at {@code sentNanos}. */
     record LeaseGranted(long epoch, long sentNanos) implements OfCore {}
 
+    /** A message about the lease of a follower (R30). */
+    sealed interface OfFollowerLease extends OfCore {}
+
+    /**
+     * Sent to the leader of {@code epoch} after {@link LeaseGranted}: no {@link Goodbye} ends that grant, and the
+     * sender asks for a lease of its own.
+     *
+     * @param sentNanos as in the grant
+     */
+    record LeaseWanted(long epoch, long sentNanos, long requestId) implements OfFollowerLease {}
+
+    /**
+     * Answers {@link LeaseWanted}: for some time, the receiver has everything that is committed.
+     *
+     * @param durationNanos that time on the receiver's clock, counted from its request
+     */
+    record LeaseLent(long requestId, long durationNanos) implements OfFollowerLease {}
+
+    /** Sent by the leader of {@code epoch}: asks the receiver to give up its lease. */
+    record LeaseRecall(long epoch, long serial) implements OfFollowerLease {}
+
+    /** Answers {@link LeaseRecall} with its values: the sender relies on no lease that it has asked for so far. */
+    record LeaseReturned(long epoch, long serial) implements OfFollowerLease {}
+
     /** Commands that have reached a node which does not lead. The tags are the sender's. */
     record Forward(List<Proposal> proposals) implements Message {}
 

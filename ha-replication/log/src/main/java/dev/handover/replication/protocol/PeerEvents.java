@@ -150,8 +150,27 @@ final class PeerEvents {
             if (leadership != null) {
                 leadership.promised(from, promise);
             }
+        } else if (message instanceof Message.OfFollowerLease ofLease) {
+            followerLease(from, ofLease, leadership);
         } else {
             receivedBesideLog(from, message, leadership);
+        }
+    }
+
+    private void followerLease(ReplicaId from, Message.OfFollowerLease message, @Nullable Leadership leadership) {
+        if (message instanceof Message.LeaseWanted wish && leadership != null) {
+            leadership.leaseWanted(from, wish);
+        } else if (message instanceof Message.LeaseLent lease) {
+            state.leases.borrow(lease);
+        } else if (message instanceof Message.LeaseRecall recall) {
+            state.leases.drop(); // R30: before the answer
+            state.send(from.node(), new Message.LeaseReturned(recall.epoch(), recall.serial()));
+        } else if (message instanceof Message.LeaseReturned answer) {
+            state.lent.returned(from, answer);
+            agent.sendWithheld();
+            if (leadership != null) {
+                leadership.leaseReturned();
+            }
         }
     }
 
@@ -212,7 +231,7 @@ final class PeerEvents {
     private void transferred(ReplicaId from, VersionedConfiguration stored) {
         if (stored.configuration().lineage().equals(state.lineage)) { // R12
             // R16, R18: the sender has taken no lease since it proposed this, and follows
-            state.grants.released(from, stored.configuration().epoch() - 1);
+            state.grants.released(from, stored.configuration().epoch() - 1, true);
             agent.seen(stored);
             roles.settle();
         }
@@ -274,8 +293,12 @@ final class PeerEvents {
                 && state.epochIsDurable()) {
             // before the leader learns of it
             state.grants.dropExpired(state.now);
-            state.grants.give(from, request.epoch(), state.now + request.periodNanos());
+            boolean borrows = state.options.leases().followers();
+            state.grants.give(from, request.epoch(), state.now + request.periodNanos(), borrows);
             state.send(from.node(), new Message.LeaseGranted(request.epoch(), request.sentNanos()));
+            if (borrows) {
+                state.leases.ask(from.node(), request);
+            }
         }
     }
 
@@ -291,7 +314,7 @@ final class PeerEvents {
     }
 
     private void goodbye(ReplicaId from, Message.Goodbye goodbye) {
-        state.grants.released(from, goodbye.epoch()); // R16
+        state.grants.released(from, goodbye.epoch(), false); // R16
         Leadership leadership = roles.leading();
         if (leadership != null) {
             leadership.goodbye(from);

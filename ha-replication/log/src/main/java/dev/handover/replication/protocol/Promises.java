@@ -84,13 +84,14 @@ final class Promises {
         open = null;
         Configuration configuration = agent.configuration();
         long period = configuration == null ? LeaseOptions.LONGEST_NANOS : configuration.leaseNanos();
+        long lentNanos = state.lent.remainingNanos(state.now); // R30: the new leader may have granted nothing
         state.send(
                 question.from,
                 new Message.Promise(
                         state.highestEpoch,
                         state.log.lastIndex(),
                         state.log.lastEpoch(),
-                        state.grants.remainingNanos(state.now, period),
+                        Math.max(state.grants.remainingNanos(state.now, period), lentNanos),
                         prevIndex,
                         prevIndex == Message.Promise.COMPACTED ? 0 : state.log.epochAt(prevIndex),
                         // a former leader's entries share memory, which the shell holds only for appends in transit

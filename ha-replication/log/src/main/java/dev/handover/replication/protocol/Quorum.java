@@ -136,9 +136,36 @@ final class Quorum {
         return group.reached(group.configuration.inSync(), group.configuration.commitQuorum(), Answer.GRANT);
     }
 
+    /** R30: answers a follower's request for a lease, while this leader has one. */
+    void lendTo(FollowerProgress follower, long requestId) {
+        Configuration present = group.configuration;
+        boolean keepsUp = follower.match >= (follower.leaseTarget < 0 ? state.commitIndex : follower.leaseTarget);
+        follower.leaseTarget = Math.min(state.log.durableIndex(), Math.max(0, reached(Answer.INDEX, null)));
+        if (keepsUp && present.isInSync(follower.id)) {
+            long firmNanos = group.reached(present.inSync(), present.commitQuorum(), Answer.FIRM_GRANT);
+            state.leases.lend(present, firmNanos, follower, requestId);
+        } else {
+            state.lent.recall(follower.id);
+        }
+    }
+
+    /** R30: returns the index up to which all followers with a lease have the log. */
+    private long heldByLeaseHolders() {
+        long held = Long.MAX_VALUE;
+        if (!state.lent.haveEnded(state.now)) {
+            for (ReplicaId holder : state.lent.holders()) {
+                FollowerProgress follower = group.followers.get(holder);
+                held = Math.min(held, follower == null ? 0 : follower.match);
+            }
+        }
+        return held;
+    }
+
     /** R16: returns whether no earlier leader can still rely on a lease. */
     private boolean leasesHaveEnded() {
-        return state.grants.lapsed(state.now, group.configuration.leaseNanos()) && state.now >= promisedNanos;
+        return state.grants.lapsed(state.now, group.configuration.leaseNanos())
+                && state.now >= promisedNanos
+                && state.lent.haveEnded(state.now); // R30
     }
 
     /**
@@ -201,6 +228,7 @@ final class Quorum {
                 held = Math.min(held, follower.match); // R8
             }
         }
+        held = Math.min(held, heldByLeaseHolders()); // R30
         if (group.configuration.inSync().size() < group.configuration.minInSync() || held < barrierIndex) { // R5
             return;
         }

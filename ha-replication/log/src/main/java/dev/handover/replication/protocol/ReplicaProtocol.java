@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * The comments cite the rules of {@code docs/protocol.md}. Not thread-safe: only one thread at a time may use it.
  */
 public final class ReplicaProtocol {
+    /** A lease that is used without the core ends after this time, before a long pause could matter (R25, D1). */
+    private static final long UNWATCHED_NANOS = 1_000_000_000;
+
     private final ReplicaState state;
     private final ConfigurationAgent agent;
     private final Followership following;
@@ -135,12 +138,15 @@ public final class ReplicaProtocol {
     }
 
     /**
-     * Returns this replica's lease, or null if it has none (R16). While the lease {@linkplain Lease#holds holds}, this
-     * log contains everything that is committed. Call this when all effects have been executed.
+     * Returns this replica's lease, or null if it has none (R16, R30). While the lease {@linkplain Lease#holds holds},
+     * this log contains everything that is committed. Call this when all effects have been executed.
      */
     public @Nullable Lease lease() {
         Leadership leading = roles.leading();
-        return leading == null || state.ended ? null : leading.lease();
+        Lease lease = state.ended ? null : leading == null ? state.leases.borrowed() : leading.lease();
+        return lease == null
+                ? null
+                : new Lease(lease.term(), Math.min(lease.untilNanos(), state.now + UNWATCHED_NANOS));
     }
 
     /** Returns the value of the last {@link Event.HoldFeatureLevel}. */
@@ -459,6 +465,7 @@ public final class ReplicaProtocol {
             membership.ask(request, roles.leading(), roles.knownLeader());
         } else if (event instanceof Event.StoodStill) {
             state.storeLease.drop(state.now);
+            state.leases.drop();
             if (roles.leading() != null) {
                 agent.doubt(); // R25
             }
@@ -570,7 +577,7 @@ public final class ReplicaProtocol {
         Leadership leading = roles.leading();
         if (leading != null) {
             leading.readLeased(readIds);
-        } else {
+        } else if (!state.leases.answerAsFollower(readIds)) {
             following.read(readIds, roles.knownLeader());
         }
     }

@@ -5,6 +5,7 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.Role;
 import dev.handover.replication.protocol.internal.state.Grants;
+import dev.handover.replication.protocol.internal.state.LentLeases;
 import dev.handover.replication.protocol.internal.state.OwnDisk;
 import dev.handover.replication.protocol.internal.state.ReplicaLog;
 import dev.handover.replication.protocol.internal.state.StoreLease;
@@ -29,6 +30,7 @@ final class ReplicaState {
     final SnapshotKeeping snapshots;
     final Grants grants;
     final Leases leases;
+    final LentLeases lent = new LentLeases(effects);
     final Preference preference;
     final OwnDisk disk;
     final PeerContact contact;

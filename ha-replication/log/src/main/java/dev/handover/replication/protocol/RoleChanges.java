@@ -119,6 +119,7 @@ final class RoleChanges {
             return;
         }
         failover.won(won.configuration());
+        state.leases.drop(); // R30
         following.newEpoch();
         leading = new Leadership(state, agent, won);
         leading.persisted();
@@ -134,6 +135,7 @@ final class RoleChanges {
             return;
         }
         stepDown("epoch " + epoch + " has begun");
+        state.leases.drop(); // R30
         state.rememberEpoch(epoch, lineage);
         following.newEpoch();
         following.joinAgain();

@@ -37,6 +37,8 @@ final class Checkers {
 
         /** End of its log when it was asked for a transfer (R18). */
         long transferAskedAt;
+        /** For how long its disk had stood still when it chose the target. The proposal may leave later (R30). */
+        long stoodStillNanos;
 
         long commitIndex;
         long appliedIndex;
@@ -126,6 +128,8 @@ final class Checkers {
             reads.ready(process, ready);
         } else if (effect instanceof Effect.Transfer transfer && transfer.step() == TransferStep.ASKED) {
             process.transferAskedAt = replica.core().lastIndex();
+        } else if (effect instanceof Effect.Transfer transfer && transfer.step() == TransferStep.PROPOSED) {
+            process.stoodStillNanos = replica.disk().stoodStillNanos();
         } else if (effect instanceof Effect.Transfer transfer
                 && transfer.step() == TransferStep.GIVEN_UP
                 && process.proposed != null

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** R22: who may be in sync at all. I1: epochs grow by one, the lineage stays. I7: no expansion before the own barrier is held by everybody in sync. R9, R13: who may take over, and with whom. R18: to whom a leader may give it. */
+/**
+ * R22: who may be in sync at all. I1: epochs grow by one, the lineage stays. I7: no expansion before the own barrier is
+ * held by everybody in sync. R9, R13: who may take over, and with whom. R18: to whom a leader may give it.
+ */
 final class ConfigurationChecker {
     private final Simulation sim;
 
@@ -133,8 +136,7 @@ final class ConfigurationChecker {
             List<ReplicaId> others = new ArrayList<>(base.inSync());
             others.remove(replica.id());
             boolean again = process.proposed != null && process.proposed.nonce().equals(next.nonce()); // R10
-            boolean standsStill =
-                    replica.disk().stoodStillNanos() > sim.parameters.options.failureTimeoutNanos() / 5 * 4; // R7
+            boolean standsStill = process.stoodStillNanos > sim.parameters.options.failureTimeoutNanos() / 5 * 4; // R7
             SimFailure.unless(
                     (standsStill || again) && next.inSync().equals(others) && others.size() >= next.minInSync(),
                     "R18",

@@ -28,6 +28,12 @@ public final class Mutant {
             List<String> tests = Boolean.getBoolean("sim.mutation.simulatorOnly") ? List.of() : SpareMutations.TESTS;
             return hunt(mutation, tests, MutantHunt.WithSpare.class.getName(), seeds, steps);
         }
+        if (FollowerLeaseMutations.ALL.contains(mutation)) {
+            List<String> tests = Boolean.getBoolean("sim.mutation.simulatorOnly")
+                    ? List.of()
+                    : List.of("protocol.FollowerLeaseTest");
+            return hunt(mutation, tests, MutantHunt.WithFollowerLeases.class.getName(), seeds, steps);
+        }
         String hunter = mutation.isOfRegisters() ? "register.RegisterHunt" : "simulator.MutantHunt";
         return hunt(mutation, "dev.handover.replication." + hunter, seeds, steps);
     }

@@ -1,5 +1,7 @@
 package dev.handover.replication.simulator;
 
+import java.util.function.LongFunction;
+
 /** Runs inside the class loader of a mutant. */
 public final class MutantHunt {
     private MutantHunt() {}
@@ -14,15 +16,33 @@ public final class MutantHunt {
         }
     }
 
+    /** The same in worlds whose followers have leases, two thirds of them with a spare member. */
+    public static final class WithFollowerLeases {
+        private WithFollowerLeases() {}
+
+        /** Tries seeds until one fails. */
+        public static String hunt(long seeds, long steps) {
+            return MutantHunt.hunt(seeds, seed -> run(seed, steps));
+        }
+
+        static Simulation.Result run(long seed, long steps) {
+            return Simulation.run(seed, steps, SimParameters.Weather.FOLLOWER_LEASES, false, seed % 3 > 0);
+        }
+    }
+
     /** Tries seeds until one fails. */
     public static String hunt(long seeds, long steps) {
         return hunt(seeds, steps, false);
     }
 
     private static String hunt(long seeds, long steps, boolean spare) {
+        // the double loses and delays more answers than real voters do
+        return hunt(seeds, seed -> Simulation.run(seed, steps, SimParameters.Weather.FOUL, false, spare));
+    }
+
+    private static String hunt(long seeds, LongFunction<Simulation.Result> world) {
         for (long seed = 1; seed <= seeds; seed++) {
-            // the double loses and delays more answers than real voters do
-            Simulation.Result result = Simulation.run(seed, steps, SimParameters.Weather.FOUL, false, spare);
+            Simulation.Result result = world.apply(seed);
             if (result.failure() != null) {
                 String message =
                         result.failure().getMessage().lines().findFirst().orElse("");

@@ -7,12 +7,15 @@ import java.nio.file.Files;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** That every mutation still fits the core, in every build; whether it is found is seen by {@link MutationTest} only. */
+/**
+ * That every mutation still fits the core, in every build; whether it is found is seen by {@link MutationTest} only.
+ */
 class MutationSnippetsTest {
     @ParameterizedTest
     @FieldSource({
         "dev.handover.replication.simulator.Mutation#ALL",
         "dev.handover.replication.simulator.SpareMutations#ALL",
+        "dev.handover.replication.simulator.FollowerLeaseMutations#ALL",
         "dev.handover.replication.simulator.RegisterMutations#ALL"
     })
     void shouldFitTheCore(Mutation mutation) throws IOException {

@@ -18,16 +18,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The simulator has teeth: it finds every mutation of the core. Profile {@code mutation}; {@code sim.mutation.seeds} (10000) and {@code sim.steps} (2000) bound
- * the search, {@code sim.mutation} names a single one, or those that begin so.
+ * The simulator has teeth: it finds every mutation of the core. Profile {@code mutation}; {@code sim.mutation.seeds}
+ * (10000) and {@code sim.steps} (2000) bound the search, {@code sim.mutation} names a single one, or those that begin
+ * so.
  */
 @Tag("mutation")
 class MutationTest {
     private static final List<String> RULES = List.of(
-            "R2", "R3", "R4", "R6", "R7", "R8", "R10", "R11", "R15", "R16", "R17", "R23", "R25", "R26", "R27", "R28");
+            "R2", "R3", "R4", "R6", "R7", "R8", "R10", "R11", "R15", "R16", "R17", "R23", "R25", "R26", "R27", "R28",
+            "R30");
 
     private static List<Mutation> all() {
-        return Stream.of(Mutation.ALL, SpareMutations.ALL, RegisterMutations.ALL)
+        return Stream.of(Mutation.ALL, SpareMutations.ALL, FollowerLeaseMutations.ALL, RegisterMutations.ALL)
                 .flatMap(List::stream)
                 .toList();
     }

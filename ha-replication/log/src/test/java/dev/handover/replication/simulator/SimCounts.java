@@ -3,6 +3,7 @@ package dev.handover.replication.simulator;
 import dev.handover.Configuration;
 import dev.handover.event.HaEvent.TakeOverStep;
 import dev.handover.replication.protocol.Effect;
+import dev.handover.replication.protocol.Message;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -35,6 +36,10 @@ final class SimCounts {
         READ,
         /** R16: a read was answered under a lease, as far as the core is concerned. */
         READ_LEASED,
+        /** R30: the same on a follower. */
+        READ_LEASED_BY_FOLLOWER,
+        /** R30: a follower has returned its lease. */
+        LEASE_RETURNED,
         /** R15: a leader without room gave the leadership to one that has some. */
         LEFT_FOR_ROOM,
         /**
@@ -134,7 +139,9 @@ final class SimCounts {
         } else if (effect instanceof Effect.ReadReady) {
             count(Happening.READ);
         } else if (effect instanceof Effect.ReadLeased) {
-            count(Happening.READ_LEASED);
+            count(replica.leads() ? Happening.READ_LEASED : Happening.READ_LEASED_BY_FOLLOWER);
+        } else if (effect instanceof Effect.Send send && send.message() instanceof Message.LeaseReturned) {
+            count(Happening.LEASE_RETURNED);
         } else if (effect instanceof Effect.TakeOver step && step.step() == TakeOverStep.SERVING) {
             count(Happening.SERVING);
         } else if (effect instanceof Effect.CompareAndSet cas

@@ -21,6 +21,8 @@ final class SimParameters {
         FOUL,
         /** Clocks differ farther: reads by leases may be stale, and the checkers must say so. */
         CLOCKS_BEYOND_THE_ALLOWANCE,
+        /** Like {@link #FOUL}, with short leases for all replicas (R30), so that many of them end in one run. */
+        FOLLOWER_LEASES,
         /**
          * Nothing goes wrong by chance, and clients never rest: for tests that do something to it and look at the
          * clock.
@@ -79,6 +81,9 @@ final class SimParameters {
     /** Not every replica wants leases, or of the same length. */
     final boolean mixedLeases;
 
+    /** Followers have leases, too (R30). */
+    final boolean followerLeases;
+
     final double slowestClock;
     final double fastestClock;
 
@@ -89,7 +94,7 @@ final class SimParameters {
      * @param diskDice for disks that stall or rot, for the same reason
      * @param weather what goes wrong by chance
      */
-    SimParameters(Dice dice, Dice leaseDice, Dice diskDice, Weather weather) {
+    SimParameters(long seed, Dice dice, Dice leaseDice, Dice diskDice, Weather weather) {
         boolean calm = weather == Weather.CALM;
         replicas = dice.pick(List.of(2, 3, 3, 3, 5));
         minInSync = dice.chance(0.75) ? 1 : 2;
@@ -98,14 +103,16 @@ final class SimParameters {
         keys = 1 + dice.below(3);
         long heartbeat = dice.scale(4 * MILLI, 30 * MILLI);
         long failure = heartbeat * dice.between(3, 8);
-        leases = weather == Weather.CLOCKS_BEYOND_THE_ALLOWANCE || !calm && leaseDice.chance(0.4);
+        boolean aboutLeases = weather == Weather.CLOCKS_BEYOND_THE_ALLOWANCE || weather == Weather.FOLLOWER_LEASES;
+        leases = aboutLeases || !calm && leaseDice.chance(0.4);
+        followerLeases = weather == Weather.FOLLOWER_LEASES || leases && new Dice(~seed * 173).chance(0.4);
         mixedLeases = leaseDice.chance(0.3);
         double drift =
                 weather == Weather.CLOCKS_BEYOND_THE_ALLOWANCE ? 0.01 : leaseDice.pick(List.of(0.05, 0.1, 0.3, 0.5));
         double slowest = 1 - drift * leaseDice.below(100) / 100;
         slowestClock = !leases ? 0.7 : weather == Weather.CLOCKS_BEYOND_THE_ALLOWANCE ? 0.5 : slowest;
         fastestClock = !leases ? 1.4 : weather == Weather.CLOCKS_BEYOND_THE_ALLOWANCE ? 2 : slowest / (1 - drift);
-        long longestLease = (weather == Weather.CLOCKS_BEYOND_THE_ALLOWANCE ? 2 : 10) * failure;
+        long longestLease = (aboutLeases ? 2 : 10) * failure;
         options = new ProtocolOptions(
                 heartbeat,
                 failure,
@@ -121,7 +128,9 @@ final class SimParameters {
                 calm ? 1_000_000 : dice.scale(65, 1_000_000),
                 calm ? 4096 : dice.scale(1, 4096),
                 dice.chance(0.5) ? 0 : dice.scale(1, 200),
-                leases ? new LeaseOptions(leaseDice.scale(failure, longestLease), drift) : LeaseOptions.OFF);
+                leases
+                        ? new LeaseOptions(leaseDice.scale(failure, longestLease), drift, followerLeases)
+                        : LeaseOptions.OFF);
         leasedShare = leases ? 0.9 : 0;
         tickNanos = Math.min(heartbeat / 2, dice.scale(2 * MILLI, 10 * MILLI));
         long think = dice.scale(200 * MICRO, 20 * MILLI);
@@ -183,7 +192,9 @@ final class SimParameters {
                 dice.chance(0.4)
                         ? LeaseOptions.OFF
                         : new LeaseOptions(
-                                dice.scale(2 * options.heartbeatNanos(), 2 * usual.periodNanos()), usual.drift()));
+                                dice.scale(2 * options.heartbeatNanos(), 2 * usual.periodNanos()),
+                                usual.drift(),
+                                followerLeases && dice.chance(0.5)));
     }
 
     /** What goes wrong next; null if nothing does in this world. */
@@ -204,7 +215,11 @@ final class SimParameters {
                 + ", late " + percent(registerLate) + ", watch lost " + percent(watchLoss) + ", stale "
                 + percent(staleWatch) + "), force " + forceNanos / MICRO + " us, apply " + applyNanos / MICRO
                 + " us, snapshots " + percent(snapshotRate) + ", sessions " + sessionMillis + " ms, clock skew "
-                + skewed + (leases ? ", leases" + (mixedLeases ? " of some" : "") : "") + ", a fault every "
+                + skewed
+                + (leases
+                        ? ", leases" + (followerLeases ? " also for followers" : "") + (mixedLeases ? " of some" : "")
+                        : "")
+                + ", a fault every "
                 + faultEveryNanos / MICRO + " us of " + faults + ", " + options;
     }
 

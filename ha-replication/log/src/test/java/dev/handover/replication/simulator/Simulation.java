@@ -106,7 +106,8 @@ final class Simulation {
         this.lastStep = lastStep;
         transcript = talkative ? new ArrayList<>() : null;
         dice = new Dice(seed);
-        parameters = new SimParameters(dice, new Dice(seed ^ 0x6c65617365L), new Dice(seed ^ DISK_FAULTS), weather);
+        parameters =
+                new SimParameters(seed, dice, new Dice(seed ^ 0x6c65617365L), new Dice(seed ^ DISK_FAULTS), weather);
         this.spare = new SimSpare(seed, spare, weather == SimParameters.Weather.CALM);
         limit = new SimLimit(seed, limited);
         register = voters ? new SimVoters(this) : new SimRegister(this);

@@ -56,4 +56,16 @@ class SimulatorTest {
         System.out.println("simulator: clocks beyond the allowance: seed " + seed + ": " + found);
         assertThat(found).containsAnyOf("I6", "I12", "I14");
     }
+
+    /** R30. {@code sim.leases.seeds} sets the number of worlds. */
+    @Test
+    void shouldKeepEveryInvariantWhereFollowersHaveLeases() {
+        long seeds = Long.getLong("sim.leases.seeds", Repetitions.of(15, 1000));
+        long first = Long.getLong("sim.first", 1);
+        for (long seed = first; seed < first + seeds; seed++) {
+            assertThat(MutantHunt.WithFollowerLeases.run(seed, 2000).failure())
+                    .as("seed %d", seed)
+                    .isNull();
+        }
+    }
 }

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * roles and epochs. They end early only when their holder reports that it has stopped leading.
  */
 public final class Grants {
-    private record Grant(long epoch, long untilNanos) {}
+    private record Grant(long epoch, long untilNanos, boolean firm) {}
 
     private final Map<ReplicaId, Grant> given = new TreeMap<>();
     /** An earlier process of this replica may have granted leases. */
@@ -31,9 +31,14 @@ public final class Grants {
         startedNanos = now;
     }
 
-    public void give(ReplicaId leader, long epoch, long untilNanos) {
+    /**
+     * @param firm whether the leader may lend leases to followers on the strength of this grant (R30); the same for all
+     *     grants of a process
+     */
+    public void give(ReplicaId leader, long epoch, long untilNanos, boolean firm) {
         Grant before = given.get(leader);
-        given.put(leader, new Grant(epoch, before == null ? untilNanos : Math.max(before.untilNanos, untilNanos)));
+        long until = before == null ? untilNanos : Math.max(before.untilNanos, untilNanos);
+        given.put(leader, new Grant(epoch, until, firm));
     }
 
     /** Drops the grants that have expired, such as those to leaders that were killed. */
@@ -43,11 +48,17 @@ public final class Grants {
         }
     }
 
-    /** The leader has reported that it no longer answers reads in this epoch or earlier ones. */
-    public void released(ReplicaId leader, long epoch) {
+    /**
+     * The leader has reported that it no longer answers reads in this epoch or earlier ones.
+     *
+     * @param byAll whether the leases that it has lent are known to have ended, too
+     */
+    public void released(ReplicaId leader, long epoch, boolean byAll) {
         Grant grant = given.get(leader);
         if (grant != null && grant.epoch <= epoch) { // it may have become leader again, and the message may be late
-            given.remove(leader);
+            if (byAll || !grant.firm) { // R30
+                given.remove(leader);
+            }
         }
     }
 

@@ -1,0 +1,46 @@
+package dev.handover.replication.protocol.internal.state;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * The lease that a follower has from the leader of its adopted epoch (R30). It is counted from the time at which the
+ * follower asked for it, so a delay on the way only shortens it.
+ */
+public final class BorrowedLease {
+    /** A lease that arrives after this number of further requests is ignored. */
+    private static final int OPEN_REQUESTS = 16;
+
+    private record Request(long id, long sentNanos) {}
+
+    private final Deque<Request> open = new ArrayDeque<>();
+    private long untilNanos = Long.MIN_VALUE;
+
+    /** A request was sent. No other request of this or an earlier process has its id. */
+    public void asked(long requestId, long now) {
+        if (open.size() == OPEN_REQUESTS) {
+            open.removeFirst();
+        }
+        open.add(new Request(requestId, now));
+    }
+
+    /** Takes the lease, unless its request is from before the last {@link #giveUp}. */
+    public void lent(long requestId, long durationNanos) {
+        for (Request request : open) {
+            if (request.id == requestId) {
+                untilNanos = Math.max(untilNanos, request.sentNanos + durationNanos); // R30
+            }
+        }
+    }
+
+    /** Returns the end of the lease; {@link Long#MIN_VALUE} if there is none. */
+    public long untilNanos() {
+        return untilNanos;
+    }
+
+    /** Ends the lease, and those that are still on their way. */
+    public void giveUp() {
+        untilNanos = Long.MIN_VALUE;
+        open.clear(); // R30: a recall may overtake a lease
+    }
+}
