@@ -22,6 +22,7 @@ import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.internal.replica.MachineHost;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.replica.ReplicaCalls;
+import dev.handover.replication.internal.requests.LeasedCopy;
 import dev.handover.replication.internal.requests.Reads;
 import dev.handover.replication.internal.state.SnapshotQuestion;
 import dev.handover.replication.internal.status.StatusBoard;
@@ -204,6 +205,15 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
     }
 
     @Override
+    public boolean isCurrent(int key) {
+        LeasedCopy copy = replica.driver().leasedCopy();
+        return copy != null
+                && copy.isCurrent(key)
+                && replica.endReason() == null
+                && !node.applier().isCurrentThread(); // a read there is a mistake, also if it need not wait
+    }
+
+    @Override
     public CompletableFuture<?> whenCurrent() {
         return read(() -> true, read -> {
             read.hasWaiter = true;
@@ -238,7 +248,8 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
             read.fail(closed());
         } else if (port != null) {
             port.stepAfterTurn();
-        } else if (node.options().protocol().leases().periodNanos() == 0) {
+        } else if (node.options().protocol().leases().periodNanos() == 0
+                || read.hasWaiter && !replica.standing().role().leads()) {
             node.loop().stepSoon();
         } else {
             node.loop().wakeForTasks(); // there is probably nothing to send

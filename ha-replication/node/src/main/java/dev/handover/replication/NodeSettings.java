@@ -74,6 +74,7 @@ abstract class NodeSettings {
     private @Nullable Integer spare;
     private @Nullable Integer replicas;
     Duration readLease = Duration.ZERO;
+    boolean followerLeases;
     double clockDrift = LeaseOptions.OFF.drift();
     boolean learner;
     final Map<String, String> attributes = new TreeMap<>();
@@ -554,6 +555,21 @@ abstract class NodeSettings {
     }
 
     /**
+     * Sets whether in-sync followers get read leases, too, so that they answer linearizable reads from their own copy
+     * without a message (R30); default false. It needs {@link #readLeases}, and makes the same assumptions about the
+     * clocks of all nodes. Use the same value on all nodes. It is not available with a second site or for disposable
+     * nodes.
+     *
+     * <p>Writes pay for it: a commit waits for every follower that has a lease, also for the {@linkplain #spare spare}
+     * one. A follower that lags loses its lease after two heartbeats. One that dies, pauses or is cut off stops all
+     * writes until its lease has ended, for up to the period or {@link #failureTimeout}, whichever is shorter.
+     */
+    public HaNode.Builder followerReadLeases(boolean value) {
+        followerLeases = value;
+        return self();
+    }
+
+    /**
      * Sets by which fraction another node's monotonic clock may run faster than this node's; default 0.1, from 0 to
      * below 1. Too small: see {@link #readLeases}; too big: leases end early.
      */
@@ -611,7 +627,7 @@ abstract class NodeSettings {
                         defaults.tailBytes(),
                         defaults.joinLagEntries(),
                         snapshotMarginEntries)
-                .withLeases(new LeaseOptions(readLease.toNanos(), clockDrift))
+                .withLeases(new LeaseOptions(readLease.toNanos(), clockDrift, checkedFollowerLeases()))
                 .withLearner(learner);
         return new NodeOptions(
                 cluster,
@@ -635,6 +651,20 @@ abstract class NodeSettings {
                 archived,
                 checkedOtherSite(),
                 checkedStoreLease());
+    }
+
+    private boolean checkedFollowerLeases() {
+        if (followerLeases && readLease.isZero()) {
+            throw new IllegalArgumentException(
+                    "followerReadLeases is set without readLeases; set their period, for example 500 ms");
+        } else if (followerLeases && (disposable || otherSite != null)) {
+            throw new IllegalArgumentException("followerReadLeases is set "
+                    + (disposable
+                            ? "for a disposable node, whose group can begin again"
+                            : "with otherSite, which can lead")
+                    + " without waiting for the leases of followers; remove the setting");
+        }
+        return followerLeases;
     }
 
     /** Checks the settings that depend on whether the node is disposable. Returns zero if it is not. */

@@ -6,6 +6,7 @@ import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.StateSnapshot;
 import dev.handover.replication.internal.HostedStateMachine;
+import dev.handover.replication.internal.OwnCopy;
 import dev.handover.shared.Content.Claim;
 import dev.handover.shared.Content.Entry;
 import dev.handover.shared.Content.LockState;
@@ -24,7 +25,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Applies requests. The state can be read on any thread. */
-final class SharedMachine implements StateMachine, HostedStateMachine {
+final class SharedMachine implements StateMachine, HostedStateMachine, OwnCopy.Keys {
     /** A rate limit whose permits are used up for a shorter time does not keep the log's time from being corrected. */
     private static final long SHORT_DEBT_MILLIS = 2000;
 
@@ -242,6 +243,11 @@ final class SharedMachine implements StateMachine, HostedStateMachine {
     }
 
     // ---- commands
+
+    @Override
+    public int keyOf(byte[] command, int offset, int length) {
+        return CommandKeys.ofCommand(command, offset, length);
+    }
 
     @Override
     public byte[] apply(Command command) {

@@ -60,9 +60,13 @@ public final class SharedMap<K, V> {
         return codec.decodeOrNull(text, entry(text));
     }
 
+    private @Nullable Entry newest(String key) {
+        return calls.readEntries(CommandKeys.ofEntry(name, key), () -> updates.local(name, key), Calls.UNLIMITED);
+    }
+
     private @Nullable Entry entry(String key) {
         if (!Caches.isCache(name)) {
-            return read(Consistency.LINEARIZABLE, () -> updates.local(name, key));
+            return newest(key);
         }
         // After a restart, the copy has entries that were removed long ago.
         return machine.wasReady() ? read(Consistency.LOCAL, () -> updates.local(name, key)) : null;
@@ -74,7 +78,9 @@ public final class SharedMap<K, V> {
      */
     public @Nullable V get(K key, Consistency consistency) {
         String text = codec.text(key);
-        return codec.decodeOrNull(text, read(consistency, () -> updates.local(name, text)));
+        return codec.decodeOrNull(
+                text,
+                consistency == Consistency.LOCAL ? read(consistency, () -> updates.local(name, text)) : newest(text));
     }
 
     /** Returns whether {@link #get(Object)} would return a value, without decoding it. */

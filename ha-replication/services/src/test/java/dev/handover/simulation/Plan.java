@@ -18,26 +18,30 @@ record Plan(
         Duration networkDelay,
         Duration busy,
         Duration faultTime,
-        int replicas) {
+        int replicas,
+        boolean followerLeases) {
 
     /**
      * Disposable instances, and every fourth seed with voters, limit the in-sync set. That takes no random number, so
-     * that the other worlds stay the same.
+     * that the other worlds stay the same. Neither do the leases of followers, which three of five worlds with leases
+     * have, and all with {@code -Dnodes.leases=true}.
      */
     static Plan draw(RandomGenerator random, long seed) {
         boolean isDisposable = Store.of(seed) == Store.DISPOSABLE;
         int replicas = !isDisposable && seed % 4 != 2 ? ReplicaLimit.NONE : Math.floorMod(seed, 8) == 2 ? 2 : 3;
+        boolean allLeases = Boolean.getBoolean("nodes.leases");
         return new Plan(
                 pick(random, List.of(0, 0, 1, 1, 2)),
                 Duration.ofMillis(pick(random, List.of(200, 500, 500, 1000))),
                 Duration.ofSeconds(pick(random, List.of(2, 5, 5, 20))),
                 pick(random, isDisposable ? List.of(1, 1, 1, 1, 2) : List.of(1, 1, 1, 2, 2, 3)),
-                random.nextInt(5) == 0,
+                random.nextInt(5) == 0 || allLeases,
                 random.nextBoolean(),
                 Duration.ofNanos(pick(random, List.of(50_000, 300_000, 2_000_000))),
                 Duration.ofMillis(pick(random, List.of(0, 1, 5))),
                 Duration.ofSeconds(pick(random, List.of(4, 8, 16))),
-                Integer.getInteger("nodes.replicas", replicas));
+                Integer.getInteger("nodes.replicas", replicas),
+                !isDisposable && (allLeases || Math.floorMod(seed, 5) < 3));
     }
 
     static <T> T pick(RandomGenerator random, List<T> choices) {
@@ -59,7 +63,7 @@ record Plan(
             builder.replicas(Math.max(replicas, minInSync));
         }
         if (leases) {
-            builder.readLeases(failureTimeout.dividedBy(2));
+            builder.readLeases(failureTimeout.dividedBy(2)).followerReadLeases(followerLeases);
         }
         if (frequentSnapshots) {
             builder.snapshotBytes(8 << 10).snapshotMarginEntries(10).snapshotMarginBytes(2 << 10);

@@ -26,6 +26,9 @@ final class TwoSites {
         first.settings.add(builder -> builder.otherSite(Site.addresses(second.machines)));
         second.settings.add(
                 builder -> builder.otherSite(Site.addresses(first.machines)).secondSite(true));
+        for (Site site : List.of(first, second)) {
+            site.settings.add(builder -> builder.followerReadLeases(false));
+        }
         world.siteDelay = Duration.ofMillis(Plan.pick(world.random, List.of(2, 10, 40)));
         for (Machine one : first.machines) {
             second.machines.forEach(other -> world.network.delay(one.host, other.host, world.siteDelay));

@@ -11,7 +11,7 @@ import java.util.List;
 enum Product {
     HANDOVER(
             "handover", "Handover", "three voters, and the defaults. A write is synced on two disks before its answer"),
-    LEASES("leases", "Handover with leases", "the same with `readLeases` of 500 ms"),
+    LEASES("leases", "Handover with leases", "the same with `readLeases` of 500 ms and `followerReadLeases`"),
     CP(
             "cp",
             "Hazelcast CP",
@@ -83,7 +83,7 @@ enum Product {
 
     /** Returns what {@code BuilderSettings} applies to the nodes of Handover. */
     List<String> settings() {
-        return this == LEASES ? List.of("readLeases=PT0.5S") : List.of();
+        return this == LEASES ? List.of("readLeases=PT0.5S", "followerReadLeases=true") : List.of();
     }
 
     /** Returns the version of Hazelcast; empty for the other products. */

@@ -234,6 +234,7 @@ class HandoverPropertiesTest {
         handover.zookeeper.password        | secret         | handover.zookeeper.username
         handover.zookeeper.acl             | anyone         | 'anyone' of an access list is not scheme:id:permissions
         handover.read-leases               | 1ns            | lease
+        handover.follower-read-leases      | true           | followerReadLeases is set without readLeases
         """)
     void shouldNameWhatIsWrong(String key, String value, String message) {
         List<String> properties = complete();

@@ -6,6 +6,7 @@ import dev.handover.event.HaEvent;
 import dev.handover.replication.internal.requests.Batching;
 import dev.handover.replication.internal.requests.CoreSteps;
 import dev.handover.replication.internal.requests.DiskRoom;
+import dev.handover.replication.internal.requests.LeasedCopy;
 import dev.handover.replication.internal.requests.ReplySender;
 import dev.handover.replication.internal.requests.Requests;
 import dev.handover.replication.internal.site.ReplicaSite;
@@ -17,6 +18,7 @@ import dev.handover.replication.internal.transfer.SnapshotExchange;
 import dev.handover.replication.internal.values.ReplicaLimits;
 import dev.handover.replication.internal.values.SpareSupport;
 import dev.handover.replication.protocol.Beats;
+import dev.handover.replication.protocol.Effect;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.ReplicaLimit;
@@ -57,6 +59,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
     private final @Nullable List<NodeId> awaiting;
 
     private final boolean hasLeases;
+    private final @Nullable LeasedCopy leasedCopy;
 
     /** Whether commands wait for a later batch. */
     private boolean gathers;
@@ -81,6 +84,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
         replies = calls.replies();
         room = calls.room();
         applied = replica.appliedState();
+        leasedCopy = requests.reads().newLeasedCopy(applied);
         snapshots = replica.snapshots();
         board = replica.board();
         effects = new EffectExecutor(
@@ -101,6 +105,11 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
     @Nullable
     UUID lineage() {
         return effects.lineage();
+    }
+
+    /** Returns null unless callers may read the state by a lease on their own threads. Any thread. */
+    public @Nullable LeasedCopy leasedCopy() {
+        return leasedCopy;
     }
 
     /** Returns the last entry that this leader has committed; null if it does not serve. */
@@ -150,7 +159,10 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
                     && readiness.state() == Message.ReadinessState.STOPPING) {
                 stops(from);
             }
-            if (message instanceof Message.LeaseRequest || hasLeases && message instanceof Message.ReadIndexRequest) {
+            if (message instanceof Message.LeaseRequest
+                    || hasLeases
+                            && (message instanceof Message.ReadIndexRequest
+                                    || message instanceof Message.LeaseWanted)) {
                 tellLeaseTime();
             }
             step(new Event.Received(envelope.from(), forCore));
@@ -393,7 +405,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
                 propose();
                 steps.announceCommit();
                 if (steps.hasEffects()) {
-                    effects.execute(steps.takeEffects());
+                    execute(steps.takeEffects());
                 }
                 requests.proposed();
                 askForReads(); // those that have waited for the answer to the previous ones
@@ -404,12 +416,22 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
             if (!shutdown.ended) {
                 requests.settled(settledIndex());
             }
+            if (leasedCopy != null) {
+                leasedCopy.publish(shutdown.ended ? null : core.lease());
+            }
             board.indexes(core.lastIndex(), core.commitIndex());
             stopping.advance();
         } catch (RuntimeException | Error e) {
             shutdown.defect(e);
         }
         calls.flush();
+    }
+
+    private void execute(List<Effect> requested) {
+        if (leasedCopy != null) {
+            leasedCopy.note(requested);
+        }
+        effects.execute(requested);
     }
 
     private void propose() {

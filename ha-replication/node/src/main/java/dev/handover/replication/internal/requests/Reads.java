@@ -3,6 +3,7 @@ package dev.handover.replication.internal.requests;
 import dev.handover.HandoverException;
 import dev.handover.OverloadedException;
 import dev.handover.RedundancyException;
+import dev.handover.replication.internal.OwnCopy;
 import dev.handover.replication.internal.calls.Applier;
 import dev.handover.replication.internal.calls.Completions;
 import dev.handover.replication.internal.context.NodeContext;
@@ -161,6 +162,15 @@ public final class Reads implements ReadRequest.Owner {
     private boolean expectsAnswer(long nowNanos) {
         Asked last = asked.get(lastReadId);
         return last != null && roundTripNanos < SHARING_NANOS && nowNanos - last.atNanos < SHARING_NANOS;
+    }
+
+    /** Creates what callers need to read this state by a lease on their own threads; null if they cannot. */
+    public @Nullable LeasedCopy newLeasedCopy(GroupApplier state) {
+        if (leaseClock == null || options.otherSite() != null || !(state.stateMachine() instanceof OwnCopy.Keys keys)) {
+            return null; // a switch of sites ends reads without waiting for leases
+        }
+        LastChanges changes = new LastChanges(keys, replica.store().recovered().lastIndex());
+        return new LeasedCopy(state, changes, leaseClock, droppedLease);
     }
 
     /** Returns whether the monotonic clock has counted all the time that a lease may have run. */

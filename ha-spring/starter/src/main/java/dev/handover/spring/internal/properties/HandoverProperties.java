@@ -78,6 +78,8 @@ import org.springframework.util.unit.DataSize;
  * @param heartbeat Longest time between two messages of a leader; a tenth of failure-timeout by default.
  * @param readLeases How long the leader may answer linearizable reads without asking the other replicas. This relies on
  *     clocks. Off by default.
+ * @param followerReadLeases Whether followers answer linearizable reads without asking the leader; false by default.
+ *     Needs read-leases. A follower that fails then stops all writes for up to that time.
  * @param learner Whether this node only follows and answers reads. It is then never in sync and never leads.
  * @param zone Zone of this node, such as a data centre or rack. Replicas in one zone are reported as a risk. None by
  *     default.
@@ -139,6 +141,7 @@ public record HandoverProperties(
         @Nullable Duration drainTimeout,
         @Nullable Duration heartbeat,
         @Nullable Duration readLeases,
+        @Nullable Boolean followerReadLeases,
         @Nullable Boolean learner,
         @Nullable String zone,
         @Nullable String host,

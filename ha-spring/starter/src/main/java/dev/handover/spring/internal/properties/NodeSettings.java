@@ -52,6 +52,7 @@ public final class NodeSettings {
         ifSet(properties.zone(), zone -> attribute(builder, MemberAttributes.ZONE, zone));
         ifSet(properties.host(), host -> attribute(builder, MemberAttributes.HOST, host));
         ifSet(properties.readLeases(), builder::readLeases);
+        ifSet(properties.followerReadLeases(), builder::followerReadLeases);
         ifSet(properties.maxFeatureLevel(), builder::maxFeatureLevel);
         ifSet(properties.transferWhenSlow(), builder::transferWhenSlow);
         String nodes = properties.otherSite();

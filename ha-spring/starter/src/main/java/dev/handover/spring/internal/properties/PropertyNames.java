@@ -26,6 +26,7 @@ public final class PropertyNames {
             Map.entry("replicas", "handover.replicas"),
             Map.entry("otherSite", "handover.other-site"),
             Map.entry("secondSite", "handover.second-site"),
+            Map.entry("followerReadLeases", "handover.follower-read-leases"),
             Map.entry("a lease of", "handover.read-leases"),
             Map.entry("featureLevel", "handover.max-feature-level"),
             Map.entry("maxCommandBytes", "handover.max-command-size"),
