@@ -74,7 +74,7 @@ public final class Mutant {
             return "register.VotingNodeTest";
         } else if (mutation.contains("-ready-")) {
             return "simulator.ReadyLeaderStressTest";
-        } else if (mutation.equals("r6-no-union") || mutation.equals("r16-any-member")) {
+        } else if (List.of("r6-no-union", "r16-any-member", "r16-asker-is-enough").contains(mutation)) {
             return "protocol.ReadConfirmationTest";
         } else if (mutation.startsWith("r16-lease")) {
             return "protocol.LeaseProtocolTest";
