@@ -22,6 +22,7 @@ import dev.handover.replication.protocol.Message.Reply;
 import dev.handover.replication.protocol.Message.Status;
 import dev.handover.replication.protocol.Proposal;
 import dev.handover.replication.protocol.RebuildAdvice;
+import dev.handover.replication.recovery.internal.Succession;
 import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Hello;
 import dev.handover.replication.transport.TransportListener;
@@ -394,6 +395,11 @@ public final class Peers implements TransportListener {
             Hello.GroupIdentity theirs = peer.groups().get(replica.group());
             UUID ours = replica.lineage();
             if (theirs != null && theirs.lineage() != null && ours != null && !ours.equals(theirs.lineage())) { // R12
+                if (Succession.replaces(ours, theirs.lineage()) || Succession.replaces(theirs.lineage(), ours)) {
+                    return "'ha-admin recover' has replaced the history of group " + replica.group() + " on node "
+                            + (Succession.replaces(ours, theirs.lineage()) ? peer.node() : node.self())
+                            + ". Restart that node: it then sets its log aside. If the command was interrupted, repeat it";
+                }
                 return "group " + replica.group() + " has lineage " + ours + " on node " + node.self() + " and "
                         + theirs.lineage() + " on node " + peer.node()
                         + ": one of the data directories belongs to another history; "
