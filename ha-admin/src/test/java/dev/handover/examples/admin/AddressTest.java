@@ -117,7 +117,7 @@ class AddressTest {
         assertThat(b.status(GROUP).orElseThrow().leader()).isEqualTo(b.id());
         assertThat(succeeded(run("plan --address " + address(b))))
                 .as("the plan is for times in which no node answers")
-                .contains("--voters " + voters + " --node-cluster shop");
+                .contains("HA_ADMIN_VOTERS=" + voters + " HA_ADMIN_NODE_CLUSTER=shop");
 
         assertThat(failed(run("status --address " + closed))).contains(closed, "name a node that runs");
         assertThat(run("status --node-cluster other --address " + address(b)).err())

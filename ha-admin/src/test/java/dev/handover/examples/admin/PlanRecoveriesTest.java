@@ -142,8 +142,10 @@ class PlanRecoveriesTest {
 
             cluster.stop("a");
             stranger.type("echo yes | "
-                    + command.replace(
-                            "DATA_DIRECTORY", PlanShell.quoted(cluster.data("a").toString())));
+                    + command.replace("KEY_FILE", PlanShell.KEYS_FILE)
+                            .replace(
+                                    "DATA_DIRECTORY",
+                                    PlanShell.quoted(cluster.data("a").toString())));
             for (String node : ALL) {
                 cluster.start(node);
             }

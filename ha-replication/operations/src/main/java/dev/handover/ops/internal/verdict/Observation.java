@@ -79,7 +79,9 @@ public record Observation(
                 .distinct()
                 .toList();
         boolean isCommon = directories.size() == 1 && directories.get(0).matches("/[A-Za-z0-9_./-]+");
+        boolean needsKeys = facts.profiles().values().stream().anyMatch(Profile::archiveEncrypted);
         return facts.admin("recover " + (isCommon ? directories.get(0) : "DATA_DIRECTORY")
+                + (needsKeys ? " --archive-keys KEY_FILE" : "")
                 + (lost.isEmpty()
                         ? ""
                         : lost.stream().map(NodeId::value).collect(Collectors.joining(",", " --lost ", ""))));
