@@ -8,9 +8,10 @@ import org.junit.jupiter.api.Test;
 
 /** The rules of the architecture, checked on all modules of the replicated log together. */
 class AllModulesTest {
-    /** The node, its settings, and the classes that attach other modules to it. */
+    /** The node, its settings, the classes that attach other modules to it, and the recovery of stopped nodes. */
     private static final String MAY_KNOW_EXTENSIONS = "dev\\.handover\\.replication\\."
-            + "(HaNode|NodeSettings|internal\\.values\\.NodeOptions|internal\\.(extensions|disposable)\\.\\w+)(\\$.*)?";
+            + "(HaNode|NodeSettings|internal\\.values\\.NodeOptions"
+            + "|internal\\.(extensions|disposable|recover)\\.\\w+)(\\$.*)?";
 
     private final JavaClasses classes = HouseRules.productionClasses();
 
@@ -29,6 +30,17 @@ class AllModulesTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("dev.handover.archive..", "dev.handover.continuity..")
+                .check(classes);
+    }
+
+    @Test
+    void shouldKeepTheRecoveryOfStoppedNodesOutOfARunningOne() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("dev.handover.replication.internal.recover")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("dev.handover.replication.internal.recover")
                 .check(classes);
     }
 }

@@ -1,6 +1,5 @@
 package dev.handover.replication.internal.context;
 
-import dev.handover.archive.ArchiveSettings;
 import dev.handover.replication.recovery.internal.RecoverLine;
 import java.util.Objects;
 
@@ -21,8 +20,7 @@ public final class RecoverAdvice {
         NodeContext node = replica.node();
         String store = node.configurationStore().adminOptions();
         String cluster = node.options().cluster();
-        ArchiveSettings archive = node.options().archive();
-        String location = archive == null ? "" : archive.store().location();
+        String location = node.options().archiveLocation();
         String place = location.startsWith("(") ? "ARCHIVE" : location; // a store of the application has no address
         return RecoverLine.complete(
                 text,

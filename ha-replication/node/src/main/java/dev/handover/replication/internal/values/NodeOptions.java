@@ -61,6 +61,11 @@ public record NodeOptions(
         }
     }
 
+    /** Returns the address of the archive; empty if there is none. */
+    public String archiveLocation() {
+        return archive == null ? "" : archive.store().location();
+    }
+
     /** Returns whether this node has a generated id and no lasting data. */
     public boolean isDisposable() {
         return "true".equals(attributes.get(MemberAttributes.DISPOSABLE));
