@@ -74,7 +74,8 @@ public final class Mutant {
             return "register.VotingNodeTest";
         } else if (mutation.contains("-ready-")) {
             return "simulator.ReadyLeaderStressTest";
-        } else if (List.of("r6-no-union", "r16-any-member", "r16-asker-is-enough").contains(mutation)) {
+        } else if (List.of("r6-no-union", "r16-any-member", "r16-asker-is-enough")
+                .contains(mutation)) {
             return "protocol.ReadConfirmationTest";
         } else if (mutation.startsWith("r16-lease")) {
             return "protocol.LeaseProtocolTest";
