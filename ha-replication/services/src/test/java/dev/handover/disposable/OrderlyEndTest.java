@@ -70,6 +70,27 @@ class OrderlyEndTest {
         assertEquals(List.of(), pods.restarts);
     }
 
+    /** The leader hands over to the other one, whose barrier needs both. */
+    @Test
+    void shouldContinueAfterAPairWithMinInSyncTwoHasStoppedAtTheSameMoment() {
+        for (long seed = 1; seed <= 15; seed++) {
+            try (Pods world = new Pods(seed)) {
+                world.settings = builder -> builder.minInSync(2);
+                List<Pod> two = List.of(world.begin(), world.begin());
+                world.awaitServing(two.get(1), Duration.ofSeconds(3)).put("k", "v");
+                two.stream().map(Pod::beginStop).toList().forEach(world.simulator.world()::join);
+
+                world.begin();
+
+                assertEquals(
+                        "v",
+                        world.awaitServing(world.begin(), Duration.ofSeconds(3)).get("k"),
+                        "seed " + seed);
+                assertEquals(List.of(), world.restarts, "seed " + seed);
+            }
+        }
+    }
+
     @Test
     void shouldCloseTheGroupAgainIfItsNextLeaderStopsBeforeItServes() {
         pods.settings = builder -> builder.minInSync(2);

@@ -29,15 +29,25 @@ final class Pods implements AutoCloseable {
     static final GroupId STATE = GroupId.of("state");
     static final GroupId JOB = GroupId.of("job");
 
-    final Simulator simulator = new Simulator(Long.getLong("seed", 1));
-    final SimulatedDatabase database = new SimulatedDatabase(simulator);
-    final SimulatedNetwork network = new SimulatedNetwork(simulator, Duration.ofNanos(200_000));
+    final Simulator simulator;
+    final SimulatedDatabase database;
+    final SimulatedNetwork network;
     final List<HaEvent.HistoryRestarted> restarts = new ArrayList<>();
     final List<Pod> all = new ArrayList<>();
     /** Whether an instance waits for its shared state before it joins the election. */
     boolean joinsInTurn;
 
     Consumer<HaNode.Builder> settings = builder -> {};
+
+    Pods() {
+        this(Long.getLong("seed", 1));
+    }
+
+    Pods(long seed) {
+        simulator = new Simulator(seed);
+        database = new SimulatedDatabase(simulator);
+        network = new SimulatedNetwork(simulator, Duration.ofNanos(200_000));
+    }
 
     final class Pod {
         final String host = "pod-" + all.size();

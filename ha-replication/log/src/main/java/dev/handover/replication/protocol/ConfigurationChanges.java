@@ -58,6 +58,8 @@ final class ConfigurationChanges {
             String reason = follower == null ? null : policy.whyGone(follower);
             if (follower == null || reason == null || mayGrow && selection.keeps(follower)) { // R29
                 remaining.add(member);
+            } else if (isNeededForBarrier(follower)) { // D5
+                remaining.add(member);
             } else {
                 gone.add(follower);
                 why.add(member + ": " + reason);
@@ -79,6 +81,21 @@ final class ConfigurationChanges {
             policy.hears();
             propose(remaining, group.configuration.spare(), "removed " + why); // R7
         }
+    }
+
+    /**
+     * D5: returns whether a member that is being stopped should first acknowledge the barrier. Without it, too few may
+     * be left to commit that, and a leader that has never served cannot close the group.
+     */
+    private boolean isNeededForBarrier(FollowerProgress member) {
+        Configuration present = group.configuration;
+        return state.storeLease.isRequired()
+                && !quorum.isServing()
+                && present.minInSync() > 1
+                && present.inSync().size() >= present.minInSync()
+                && member.goodbye
+                && state.reachable(member.id)
+                && state.now - member.leavesSinceNanos < state.options.drainTimeoutNanos() / 2;
     }
 
     /** R28: returns the number of spare members that an in-sync set of this size should have. */
