@@ -80,7 +80,8 @@ class StandbyCostTest {
         double withThree = messagesPerWrite();
         growTo(12);
 
-        assertThat(messagesPerWrite()).isLessThan(1.05 * withThree);
+        assertThat(withThree).isLessThan(6.5); // for each follower: the entry, its acknowledgement and the commit
+        assertThat(messagesPerWrite() - withThree).isLessThan(0.4);
     }
 
     @Test
