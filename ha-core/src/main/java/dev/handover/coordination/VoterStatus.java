@@ -49,11 +49,14 @@ public record VoterStatus(List<NodeId> voters, SortedMap<NodeId, String> missing
                 !canDecide()
                         ? ". Most voters are missing: failovers wait"
                         : canLoseAnother() ? "" : ". If another voter fails, failovers wait until one is back");
+        if (!canDecide() && text.indexOf("run 'ha-admin recover") >= 0) {
+            return text.toString(); // a reason has the remedy
+        }
         return text.append(
                         canDecide()
                                 ? ". Start the missing voters, or name other nodes in their place"
                                 : ". Start the missing voters. If they run, compare their node ids and addresses with the voters"
-                                        + " setting. If their data is lost, use 'ha-admin recover'")
+                                        + " setting. If their data is lost, see docs/recovery.md")
                 .toString();
     }
 

@@ -44,7 +44,8 @@ final class Locator {
     /**
      * Adds the options that the first answering node names. Does nothing without {@code --address}, or if it was done.
      *
-     * @throws IOException if no node answers; the message has the reason and the remedy for each address
+     * @throws IOException if no node answers; the message has the reason and the remedy for each address. The cause is
+     *     a {@link ConnectException} if no program answers at any of them
      */
     static void locate(Arguments arguments) throws IOException {
         String given = arguments.get(OPTION);
@@ -55,15 +56,22 @@ final class Locator {
         addresses.forEach(Locator::parse);
         Locator locator = new Locator(Nodes.Security.of(arguments));
         List<String> problems = new ArrayList<>();
+        Throwable refusal = null;
+        boolean isAnyThere = false;
         for (String address : addresses) {
             try {
                 adopt(locator.directions(address), address, arguments);
                 return;
             } catch (IOException e) {
                 problems.add(OPTION + " " + address + ": " + e.getMessage());
+                if (e.getCause() instanceof ConnectException || e.getCause() instanceof SocketTimeoutException) {
+                    refusal = new ConnectException(e.getMessage());
+                } else {
+                    isAnyThere = true;
+                }
             }
         }
-        throw new IOException(String.join(". ", problems));
+        throw new IOException(String.join(". ", problems), isAnyThere ? null : refusal);
     }
 
     private static InetSocketAddress parse(String address) {
@@ -131,7 +139,7 @@ final class Locator {
         } catch (ConnectException e) {
             throw new IOException(
                     "no connection (" + e.getMessage() + "). Check the port, or name a node that runs. If none does,"
-                            + " give --voters, --zookeeper or --database",
+                            + " start them, or give --voters, --zookeeper or --database",
                     e);
         } catch (SocketTimeoutException e) {
             throw new IOException(

@@ -24,6 +24,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,7 @@ final class RecoverCommand implements Operator {
     }
 
     ExitCode recover() throws IOException, RefusedException {
+        checkComplete();
         SortedMap<NodeId, Path> directories = directories();
         RecoveryChoices choices = new RecoveryChoices(
                 Objects.requireNonNullElse(
@@ -64,13 +66,6 @@ final class RecoverCommand implements Operator {
                 arguments.has("--begin-empty"),
                 arguments.has(SiteCommands.OTHER_SITE_WAS_LOST),
                 arguments.has("--dry-run"));
-        List<String> stores = Stream.of(VOTERS, Database.OPTION, "--zookeeper")
-                .filter(arguments::has)
-                .toList();
-        if (stores.size() != 1) {
-            throw new IllegalArgumentException("give one of --voters, --database and --zookeeper, as in the settings of"
-                    + " the nodes. They are stopped, so " + Locator.OPTION + " cannot find the store");
-        }
         boolean hasVoters = arguments.has(VOTERS);
         try (ConfigurationStore service = hasVoters ? null : Store.connectForRecovery(arguments)) {
             Recovery.Result result = Recovery.run(settings(directories, service), choices, this);
@@ -85,6 +80,27 @@ final class RecoverCommand implements Operator {
             return ExitCode.DONE;
         } catch (RefusalException e) {
             throw new RefusedException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Names everything that is missing in one refusal. */
+    private void checkComplete() {
+        List<String> problems = new ArrayList<>();
+        if (arguments.words().isEmpty()) {
+            problems.add("NODE=DIRECTORY is missing: the node on this host, and its data directory");
+        }
+        long stores = Stream.of(VOTERS, Database.OPTION, "--zookeeper")
+                .filter(arguments::has)
+                .count();
+        if (stores != 1) {
+            problems.add((problems.isEmpty() ? "give" : "Also give")
+                    + " one of --voters, --database and --zookeeper, as in the settings of the nodes. They are"
+                    + " stopped, so " + Locator.OPTION + " cannot find the store");
+        }
+        if (!problems.isEmpty()) {
+            throw new IllegalArgumentException(String.join(". ", problems) + ". For example: ha-admin recover"
+                    + " a=/var/lib/orders --voters a=host1:7101,b=host2:7101,c=host3:7101. If the directories of nodes"
+                    + " are lost, add them as in --lost b,c");
         }
     }
 

@@ -13,7 +13,6 @@ import dev.handover.coordination.StoreDescription;
 import dev.handover.coordination.VoterStatus;
 import dev.handover.examples.admin.Nodes.Status;
 import dev.handover.ops.OpsVerdict;
-import dev.handover.ops.internal.verdict.Verdicts;
 import dev.handover.replication.internal.values.ReplicaLimits;
 import dev.handover.replication.recovery.MovedGroup;
 import dev.handover.replication.recovery.SkippedEntries;
@@ -81,7 +80,7 @@ final class StatusCommand {
             return new StatusCommand(new Nodes.Access(store, Nodes.cluster(arguments), security)).all(output);
         } catch (IOException e) {
             if (!output.isJson()) {
-                VerdictText.lines(Verdicts.withoutStore()).forEach(output::part);
+                VerdictText.lines(Unreached.verdict(arguments, e)).forEach(output::part);
             }
             throw e;
         }
@@ -174,7 +173,8 @@ final class StatusCommand {
                                     + (name.isPlural() ? "them. Until they are back" : "it. Until it is back")
                                     + ", a group commits only while all"
                                     + " of its in-sync nodes run: the log of its leader, and the leader's operations"
-                                    + " page or /ready, say whether it does. Restart no node until the store answers",
+                                    + " page or /ready, say whether it does. While the store can return,"
+                                    + " restart no node",
                             e)
                     : e;
         }

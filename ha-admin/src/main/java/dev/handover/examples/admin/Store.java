@@ -13,7 +13,9 @@ import dev.handover.examples.admin.internal.settings.Settings;
 import dev.handover.io.IoErrors;
 import dev.handover.replication.admin.VoterClient;
 import dev.handover.replication.database.DatabaseStore;
+import dev.handover.replication.internal.values.VotersAwayException;
 import dev.handover.replication.recovery.SkippedEntries;
+import dev.handover.replication.recovery.internal.RecoverLine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -103,7 +105,10 @@ final class Store {
                     security.transport(), Nodes.cluster(arguments), arguments.required(VOTERS), PATIENCE);
         } catch (IOException e) {
             String reason = IoErrors.reason(e);
-            throw new IOException(reason + security.hint(reason), e);
+            String advice = e instanceof VotersAwayException away
+                    ? RecoverLine.complete(reason, Unreached.recover(arguments, away))
+                    : reason;
+            throw new IOException(advice + security.hint(reason), e);
         }
     }
 

@@ -122,6 +122,9 @@ class VoterCommandsTest {
         assertThat(most.code()).isEqualTo(Admin.FAILED);
         assertThat(most.err())
                 .contains("most voters do not answer within 10000 ms", "b=no process listens there", "start the nodes");
+        String recover = "ha-admin recover a=DATA_DIRECTORY --lost b,c --voters " + voters;
+        assertThat(most.out()).contains("Most voters are missing", recover);
+        assertThat(most.err()).contains("run '" + recover);
     }
 
     /** A single node that is the only voter, whose group is restored while a witness votes in its place. */

@@ -75,12 +75,28 @@ class VerdictTest {
         Problem two = only(last, "down: Nodes a and " + leader + " are missing");
         assertThat(two.detail()).startsWith("Group orders has no leader. Most voters are missing");
         assertThat(two.command())
-                .isEqualTo("ha-admin recover /data --lost a," + leader + " --voters " + WatchedCluster.VOTERS);
+                .isEqualTo("ha-admin recover " + last + "=/data --lost a," + leader + " --voters "
+                        + WatchedCluster.VOTERS);
         cluster.simulator.sleep(Duration.ofSeconds(2));
         assertThat(cluster.model(last).snapshot().timeline())
                 .anyMatch(event -> event.text().equals("this node reaches no leader"));
 
         startHealthy("a", leader);
+    }
+
+    @Test
+    void shouldShowOneCommandAfterMostVotersHaveLostTheirDisks() {
+        startHealthy("a", "b", "c");
+        cluster.kill("a", "b", "c");
+        cluster.loseDisks("a", "b");
+        cluster.start("a", "b", "c");
+        cluster.simulator.sleep(Duration.ofSeconds(30));
+
+        Problem problem = only("c", "down: Voters a, b and c do not vote");
+        assertThat(problem.detail()).startsWith("Group orders has no leader.").doesNotContain("ha-admin recover");
+        assertThat(problem.purpose()).endsWith("on each host, with the node and the directory of that host:");
+        assertThat(cluster.running.get("c").node().voterStatus().orElseThrow().problem())
+                .contains("'" + problem.command() + "'");
     }
 
     @Test

@@ -92,6 +92,10 @@ final class WatchedCluster implements AutoCloseable {
         }
     }
 
+    void loseDisks(String... names) {
+        List.of(names).forEach(disks::remove);
+    }
+
     void failDisk(String name) {
         disks.get(name).failSyncs(true);
     }

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class StoppedVoter implements Closeable {
+    /** Holds what was restored from the archive until it takes the place of a log. No group can have this name. */
+    public static final String STAGING = "_recovering";
+
     private static final String REPLACED = "replaced-";
     private static final String RECOVERED = "recovered";
     private static final Pattern ID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
@@ -52,6 +55,12 @@ public final class StoppedVoter implements Closeable {
                 ? Files.readString(file, StandardCharsets.ISO_8859_1).strip()
                 : "";
         return ID.matcher(text).matches() ? UUID.fromString(text) : null;
+    }
+
+    /** Returns whether a recovery has begun to change this data directory. It may have ended, too. */
+    public static boolean hasTracesOfRecovery(Path dataDirectory) {
+        return Files.exists(VoterFile.directoryIn(dataDirectory).resolve(REPLACED + 1))
+                || Files.exists(dataDirectory.resolve(STAGING));
     }
 
     /** Returns the content of the voter's file; null if there is none, or it is damaged. */

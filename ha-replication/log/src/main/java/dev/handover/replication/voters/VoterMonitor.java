@@ -6,6 +6,7 @@ import dev.handover.coordination.Reachability;
 import dev.handover.coordination.VoterStatus;
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.recovery.internal.RecoverLine;
 import dev.handover.replication.register.RegisterMessage.Here;
 import dev.handover.replication.register.VoterList;
 import java.util.List;
@@ -38,6 +39,7 @@ final class VoterMonitor {
     private volatile VoterStatus status;
     private @Nullable VoterList list;
     private ClusterGate.Findings findings = ClusterGate.Findings.NONE;
+    private boolean hasTracesOfRecovery;
     private String reported = "";
     private boolean reportedEarly;
     private boolean differenceReported;
@@ -80,6 +82,11 @@ final class VoterMonitor {
 
     void found(ClusterGate.Findings next) {
         findings = next;
+    }
+
+    /** Notes that {@code ha-admin recover} has changed this node's directory at some time. */
+    void foundTracesOfRecovery() {
+        hasTracesOfRecovery = true;
     }
 
     void disconnected(NodeId peer) {
@@ -165,9 +172,20 @@ final class VoterMonitor {
         } else if (here == null) {
             return self.isTool() && !setting.contains(voter) ? VoterReasons.NOT_GIVEN : VoterReasons.NOT_CONNECTED;
         }
-        return here.votes()
+        String reason = here.votes()
                 ? ""
                 : VoterReasons.ofSilent(
                         voter, here, heard, list, self.isTool() ? List.of() : setting, findings.orphans());
+        return reason.contains(RecoverLine.ADVICE) && isRecoveryInterrupted() ? VoterReasons.INTERRUPTED : reason;
+    }
+
+    /** A recovery that has ended has given this voter a seat. */
+    private boolean isRecoveryInterrupted() {
+        Here own = heard.get(self);
+        VoterList known = list;
+        return hasTracesOfRecovery
+                && own != null
+                && (known == null
+                        || known.seats().stream().noneMatch(seat -> seat.voter().equals(own.voter())));
     }
 }

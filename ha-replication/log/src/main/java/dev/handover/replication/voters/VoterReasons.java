@@ -20,6 +20,8 @@ final class VoterReasons {
             + " correct the setting. After 'ha-admin recover', restart the nodes that it has not seen. Otherwise see"
             + " \"Two clusters with one list\" in docs/voters.md";
 
+    static final String INTERRUPTED = "does not vote, because " + RecoverLine.INTERRUPTED + ": " + RecoverLine.ADVICE;
+
     private VoterReasons() {}
 
     static String impostor(String address) {
@@ -51,7 +53,8 @@ final class VoterReasons {
         if (list != null && lost(list, heard).size() > list.seats().size() - list.majority()) {
             return lost(list, heard).contains(voter)
                     ? "has lost its voter's file, and too few voters still have theirs to give it a vote again."
-                            + " Put its directory _voter back. If that is lost, " + RecoverLine.ADVICE
+                            + " Put its directory _voter back. If that is lost, or a recovery did not end, "
+                            + RecoverLine.ADVICE
                     : "cannot vote, because " + lost(list, heard) + " have lost their files";
         }
         String wanted = String.join(",", setting.stream().map(NodeId::value).toList());
@@ -74,7 +77,7 @@ final class VoterReasons {
                 ? FOUNDING
                 : "has data of groups, but no voter's file, or is connected with a node that has such data. New"
                         + " voters are not founded with it, because they know nothing of these groups: give it its"
-                        + " directory _voter back. If that is lost, " + RecoverLine.ADVICE
+                        + " directory _voter back. If that is lost, or a recovery did not end, " + RecoverLine.ADVICE
                         + ". To come from ZooKeeper or a database, use 'ha-admin store move'";
     }
 

@@ -21,6 +21,7 @@ import dev.handover.replication.register.RegisterCodec;
 import dev.handover.replication.register.VoterList;
 import dev.handover.replication.register.internal.RegisterGroups;
 import dev.handover.replication.register.internal.RegisterRecords;
+import dev.handover.replication.storage.StoppedVoter;
 import dev.handover.replication.storage.StoredGroups;
 import dev.handover.replication.storage.VoterFile;
 import dev.handover.replication.voters.ClusterGate.Start;
@@ -94,7 +95,11 @@ public final class VoterStore implements ConfigurationStore, Environment.Holder 
         gate = board.gate();
         client = new RegisterClient(environment, self, board::send);
         members = new VoterMembers(environment, self, voters, board::send, client::run);
-        watch = new VoterMonitor(environment, self, voters, client::run, reason -> withArguments(reason, directory));
+        Path data = directory == null ? null : directory.toAbsolutePath().getParent();
+        watch = new VoterMonitor(environment, self, voters, client::run, reason -> withArguments(reason, data));
+        if (data != null && StoppedVoter.hasTracesOfRecovery(data)) {
+            watch.foundTracesOfRecovery();
+        }
         VoterClocks clocks = new VoterClocks(environment, watch::status, board::send, client::run);
         groups = new RegisterGroups(client, process);
         records = new RegisterRecords(client, clocks::now);
@@ -240,8 +245,7 @@ public final class VoterStore implements ConfigurationStore, Environment.Holder 
         }
     }
 
-    private String withArguments(String reason, @Nullable Path directory) {
-        Path data = directory == null ? null : directory.toAbsolutePath().getParent();
+    private String withArguments(String reason, @Nullable Path data) {
         return data == null || !reason.contains(RecoverLine.ADVICE)
                 ? reason
                 : RecoverLine.complete(reason, self, data, adminOptions());

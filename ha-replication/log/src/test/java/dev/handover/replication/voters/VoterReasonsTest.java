@@ -54,6 +54,20 @@ class VoterReasonsTest {
     }
 
     @Test
+    void shouldBlameAnInterruptedRecoveryOnlyIfItHasLeftThisVoterWithoutASeat() {
+        watch.foundTracesOfRecovery();
+        hear(A, file(A), LIST, false);
+        hear(B, new UUID(9, 1), null, false);
+        hear(C, new UUID(9, 2), null, false);
+        assertThat(status(LIST).problem()).contains("has lost its voter's file").doesNotContain("was interrupted");
+
+        hear(A, new UUID(9, 3), null, false);
+        assertThat(status(LIST).problem())
+                .contains("a recovery was interrupted; run it again")
+                .doesNotContain("_voter back", "Start the missing");
+    }
+
+    @Test
     void shouldNameTheNodeThatPreventsAFounding() {
         hear(A, file(A), null, false);
         watch.found(new ClusterGate.Findings(new TreeMap<>(), List.of(NodeId.of("d"))));

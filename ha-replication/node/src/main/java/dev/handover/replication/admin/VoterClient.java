@@ -4,7 +4,9 @@ import dev.handover.NodeId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VoterStatus;
 import dev.handover.internal.Environment;
+import dev.handover.replication.internal.values.VotersAwayException;
 import dev.handover.replication.protocol.Message;
+import dev.handover.replication.recovery.internal.RecoverLine;
 import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Hello;
 import dev.handover.replication.transport.Transport;
@@ -14,11 +16,13 @@ import dev.handover.replication.voters.VoterStore;
 import dev.handover.replication.voters.Voters;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Connects operators' tools to the voters of a cluster, which hold the configuration of its groups. */
@@ -77,7 +81,7 @@ public final class VoterClient {
             VoterStatus status = status();
             while (!status.canDecide()) {
                 if (environment.nanoTime() - end >= 0) {
-                    throw new IOException(problem(status, timeout));
+                    throw failure(status, timeout);
                 }
                 try {
                     environment.sleep(PAUSE_NANOS);
@@ -89,21 +93,27 @@ public final class VoterClient {
             }
         }
 
-        private String problem(VoterStatus status, Duration timeout) {
+        private IOException failure(VoterStatus status, Duration timeout) {
             Set<NodeId> given = store.addresses().keySet();
             Map<NodeId, String> missing = new TreeMap<>(status.missing());
             missing.replaceAll((node, reason) -> reasons.getOrDefault(node, reason));
             if (!given.containsAll(status.voters())) {
-                return "the list that was given (--voters) is outdated: it names " + given + ", and the voters are "
-                        + status.voters() + ". Use the present voters setting of the nodes. Missing: " + missing;
+                return new IOException("the list that was given (--voters) is outdated: it names " + given
+                        + ", and the voters are " + status.voters()
+                        + ". Use the present voters setting of the nodes. Missing: " + missing);
             }
-            return "most voters do not answer within " + timeout.toMillis() + " ms: " + missing
+            String problem = "most voters do not answer within " + timeout.toMillis() + " ms: " + missing
                     + (connected.containsAll(missing.keySet())
                             ? ""
                             : ". Compare the names and addresses in this list (--voters) with the present setting of"
                                     + " the nodes, and start the nodes. A voter whose application cannot run can be"
                                     + " started as a witness with its directory (docs/voters.md). If most voters have"
-                                    + " lost their disks, use 'ha-admin recover'");
+                                    + " lost their disks, " + RecoverLine.ADVICE);
+            Map<Boolean, List<String>> byAnswer = status.voters().stream()
+                    .collect(Collectors.partitioningBy(
+                            connected::contains, Collectors.mapping(NodeId::value, Collectors.toList())));
+            return new VotersAwayException(
+                    problem, byAnswer.getOrDefault(true, List.of()), byAnswer.getOrDefault(false, List.of()));
         }
 
         private VoterStatus status() {

@@ -9,11 +9,19 @@ public final class RecoverLine {
     /** The advice without arguments, as the end of a sentence. */
     public static final String ADVICE = RebuildAdvice.RECOVER;
 
+    /** The cause and the remedy if a data directory shows that the command has begun and not ended. */
+    public static final String INTERRUPTED = "a recovery was interrupted; run it again";
+
     private RecoverLine() {}
 
     /** Returns the text with the whole command for this node. */
     public static String complete(String text, NodeId node, Path dataDirectory, String options) {
         String command = "ha-admin recover " + quoted(node + "=" + dataDirectory.toAbsolutePath()) + " " + options;
+        return complete(text, command);
+    }
+
+    /** Returns the text with this command line. */
+    public static String complete(String text, String command) {
         return text.replace(ADVICE, ADVICE.replace("ha-admin recover", command));
     }
 

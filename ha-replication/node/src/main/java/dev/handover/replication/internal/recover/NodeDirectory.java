@@ -34,8 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The data directory of one node, locked so that the node cannot start. Each change is atomic. Not thread-safe. */
 final class NodeDirectory implements Closeable {
-    /** Holds what was restored from the archive until it takes the place of a log. No group can have this name. */
-    private static final String STAGING = "_recovering";
+    private static final String STAGING = StoppedVoter.STAGING;
 
     private final NodeId node;
     private final Path directory;

@@ -85,7 +85,7 @@ final class FindingProblems {
                     "It has lost the newest state of " + groups(found) + ", so no failover is possible.",
                     heals
                             ? "Leave the instances running. They continue from the most recent copy."
-                            : "Restart no node. Give the store its newest data again.",
+                            : "Give the store its newest data again. While that is possible, restart no node.",
                     heals ? "" : Words.ifLost("that"),
                     heals ? "" : seen.recover(List.of())));
         }

@@ -132,7 +132,11 @@ final class GroupState {
 
     private Service service() {
         if (configuration == null) {
-            return findings(Kind.STORE_BEHIND).isEmpty() && !findings.isEmpty() ? Service.NOT_BEGUN : Service.UNSURE;
+            if (findings.isEmpty() || !findings(Kind.STORE_BEHIND).isEmpty()) {
+                return Service.UNSURE;
+            }
+            // A store that is away or has lost the group does not show that the group is new.
+            return seen.lacksStore() || !faulted.isEmpty() ? Service.NO_LEADER : Service.NOT_BEGUN;
         } else if (MovedGroup.isMark(configuration)) {
             return Service.MOVED;
         } else if (joined.isEmpty() && copies.isEmpty() && (absent.isEmpty() || seen.isDisposable())) {

@@ -7,6 +7,7 @@ import dev.handover.ops.OpsVerdict.State;
 import dev.handover.ops.internal.verdict.Finding.Kind;
 import dev.handover.ops.internal.verdict.GroupState.Cause;
 import dev.handover.ops.internal.verdict.GroupState.Service;
+import dev.handover.replication.recovery.internal.RecoverLine;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the nodes that are missing, stopped or behind, and a store that does not answer, each with all its effects. */
 final class NodeProblems {
@@ -110,10 +112,12 @@ final class NodeProblems {
             return new Problem(state, title, detail, remedy, "", "");
         }
         String remedy = "Start " + Words.nodes(missing) + hosts() + ", or restore the network to "
-                + (one ? "it." : "them.") + (blocksStore ? " Restart no other node." : "");
+                + (one ? "it." : "them.")
+                + (blocksStore ? " While " + (one ? "it" : "they") + " can return, restart no other node." : "");
         if (blocksStore || down.stream().anyMatch(group -> group.service != Service.REFUSES)) {
-            String purpose = Words.ifLost(one ? "its data" : "their data");
-            return new Problem(state, title, detail, remedy, purpose, seen.recover(missing));
+            String command = seen.recover(missing);
+            String purpose = Words.ifLost(one ? "its data" : "their data", command);
+            return new Problem(state, title, detail, remedy, purpose, command);
         }
         return new Problem(state, title, detail, remedy, removal(missing), remove(missing));
     }
@@ -204,7 +208,15 @@ final class NodeProblems {
         SortedSet<NodeId> mute =
                 new TreeSet<>(voters == null ? List.of() : voters.missing().keySet());
         mute.removeAll(missing);
-        if (voters != null && !mute.isEmpty()) {
+        if (voters != null && !voters.canDecide() && voters.problem().contains(RecoverLine.INTERRUPTED)) {
+            problems.add(new Problem(
+                    state(down, List.of(), true),
+                    "A recovery was interrupted",
+                    Words.sentences(Words.services(down), NO_FAILOVER),
+                    "Run it again, with the options that it had.",
+                    Words.capital(Words.RUN_RECOVER),
+                    seen.recover(List.of())));
+        } else if (voters != null && !mute.isEmpty()) {
             String votes = !voters.canDecide()
                     ? NO_FAILOVER
                     : voters.canLoseAnother() ? "" : "if another voter fails, " + NO_FAILOVER;
@@ -213,7 +225,8 @@ final class NodeProblems {
                     Words.subject("voter", mute, "does", "do") + " not vote",
                     Words.sentences(
                             Words.services(down),
-                            "voter " + mute.first() + ": " + voters.missing().get(mute.first()),
+                            "voter " + mute.first() + ": "
+                                    + withoutCommand(voters.missing().get(mute.first())),
                             votes),
                     "Read the log of " + Words.nodes(mute) + ", and compare the setting voters on all nodes.",
                     voters.canDecide() ? "" : Words.ifLost("the data of most voters"),
@@ -223,10 +236,15 @@ final class NodeProblems {
                     state(down, List.of(), true),
                     "The configuration store does not answer",
                     Words.sentences(Words.services(down), seen.facts().storeProblem(), NO_FAILOVER),
-                    "Start it, or restore the network to it. Restart no node before.",
+                    "Start it, or restore the network to it. While it can return, restart no node.",
                     seen.isDisposable() ? "" : Words.ifLost("its data"),
                     seen.isDisposable() ? "" : seen.recover(List.of())));
         }
+    }
+
+    /** Removes the sentence that advises a recovery, because the problem has its own command. */
+    private static String withoutCommand(@Nullable String reason) {
+        return String.valueOf(reason).replaceFirst("\\. If [^.]* run 'ha-admin recover.*? of that host", "");
     }
 
     private void behind(List<Problem> problems) {

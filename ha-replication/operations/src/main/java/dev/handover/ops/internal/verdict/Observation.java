@@ -9,9 +9,11 @@ import dev.handover.ops.OpsVerdict.Problem;
 import dev.handover.ops.internal.verdict.Finding.Kind;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,15 +76,20 @@ public record Observation(
 
     /** Returns the command line of a recovery. It names the store, because the nodes are stopped for it. */
     String recover(Collection<NodeId> lost) {
-        List<String> directories = facts.profiles().values().stream()
+        Optional<NodeId> up = Stream.concat(
+                        Stream.ofNullable(observer),
+                        facts.members().keySet().stream().sorted())
+                .filter(node -> isUp(node) && !lost.contains(node))
+                .findFirst();
+        Optional<NodeId> example = up.or(() -> lost.stream().findFirst());
+        String directory = example.map(facts.profiles()::get)
                 .map(Profile::dataDirectory)
-                .distinct()
-                .toList();
-        boolean isCommon = directories.size() == 1 && directories.get(0).matches("/[A-Za-z0-9_./-]+");
+                .filter(path -> path.matches("/[A-Za-z0-9_./-]+"))
+                .orElse("DATA_DIRECTORY");
         boolean needsKeys = facts.profiles().values().stream().anyMatch(Profile::archiveEncrypted);
-        return facts.admin("recover " + (isCommon ? directories.get(0) : "DATA_DIRECTORY")
+        return facts.admin("recover " + example.map(NodeId::value).orElse("NODE") + "=" + directory
                 + (needsKeys ? " --archive-keys KEY_FILE" : "")
-                + (lost.isEmpty()
+                + (lost.isEmpty() || up.isEmpty() // some node has to take part
                         ? ""
                         : lost.stream().map(NodeId::value).collect(Collectors.joining(",", " --lost ", ""))));
     }

@@ -47,12 +47,40 @@ public final class Verdicts {
         return new OpsVerdict(Words.sentences(service(groups), presence(nodes)), bounded(problems), nodes);
     }
 
-    /** Returns the verdict of a tool that cannot read the configuration store, and therefore finds no node. */
-    public static OpsVerdict withoutStore() {
+    /**
+     * Returns the verdict of a tool that cannot read the configuration store, and therefore finds no node.
+     *
+     * @param recover the command line of a recovery; empty if nothing suggests a loss
+     */
+    public static OpsVerdict withoutStore(String recover) {
         String detail = "Without it, no node is found. The operations page of a node that runs knows more.";
-        String remedy = "The error message has the reason. Restart no node while the store is away.";
-        Problem problem =
-                new Problem(State.UNKNOWN, "ha-admin does not reach the configuration store", detail, remedy, "", "");
+        String remedy = "The error message has the reason. While the store can return, restart no node.";
+        String purpose = recover.isEmpty() ? "" : Words.ifLost("its data");
+        return blind("ha-admin does not reach the configuration store", detail, remedy, purpose, recover);
+    }
+
+    /** Returns the verdict of a tool that reaches some voters, of which too few vote. */
+    public static OpsVerdict withoutMostVoters(String recover) {
+        return blind(
+                "Most voters are missing",
+                "No failover is possible. The error message has the reason for each voter.",
+                "If they can return with their data, start them, and restart no other node until then.",
+                Words.ifLost("their data", recover),
+                recover);
+    }
+
+    /** Returns the verdict of a tool to which no node answers. */
+    public static OpsVerdict withoutNodes(String detail, String recover) {
+        return blind(
+                "No node answers",
+                detail,
+                "Start the nodes. If they run, check the addresses and the network; the error message has the reason.",
+                "Only if they refuse to start, or their data is lost for good, " + Words.RUN_RECOVER,
+                recover);
+    }
+
+    private static OpsVerdict blind(String title, String detail, String remedy, String purpose, String command) {
+        Problem problem = new Problem(State.UNKNOWN, title, detail, remedy, purpose, command);
         return new OpsVerdict("No group is known to serve.", List.of(problem), List.of());
     }
 

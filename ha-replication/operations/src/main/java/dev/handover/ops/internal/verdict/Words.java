@@ -3,6 +3,7 @@ package dev.handover.ops.internal.verdict;
 import dev.handover.NodeId;
 import dev.handover.continuity.internal.risk.RiskText;
 import dev.handover.ops.internal.verdict.GroupState.Service;
+import dev.handover.replication.recovery.internal.RecoverLine;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -13,13 +14,21 @@ import java.util.stream.Collectors;
 
 /** Builds the sentences of a verdict. */
 public final class Words {
+    static final String RUN_RECOVER = RecoverLine.ADVICE.replace("'ha-admin recover'", "this") + ":";
+
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
     private Words() {}
 
-    /** Returns the purpose of {@code ha-admin recover}. */
+    /** Returns the purpose of {@code ha-admin recover}, in the words of the nodes' logs. */
     static String ifLost(String what) {
-        return "Only if " + what + " is lost for good, stop all nodes, and run this on each host that is left:";
+        return "Only if " + what + " is lost for good, " + RUN_RECOVER;
+    }
+
+    /** Returns the purpose of a command line of {@code ha-admin recover}, which may name lost nodes. */
+    static String ifLost(String what, String command) {
+        String purpose = ifLost(what);
+        return command.contains(" --lost ") ? purpose.replaceFirst(":$", ". Leave out the nodes in --lost:") : purpose;
     }
 
     /** Returns {@code Node a is}, or {@code Nodes a and b are}. */
