@@ -23,6 +23,9 @@ final class LostCommand {
     /** The sentences of {@code why.txt} about lost entries, which all releases write. */
     private static final Pattern RANGE = Pattern.compile("The entries ([0-9]{1,18}) to [0-9]+ exist only here");
 
+    /** The end of {@code why.txt} that recommends this command. */
+    private static final Pattern ADVICE = Pattern.compile("[.;] 'ha-admin log lost DIRECTORY' shows.*");
+
     private static final String NOTHING = "had all its entries";
 
     private final Output output;
@@ -71,7 +74,8 @@ final class LostCommand {
     }
 
     private void read(Path directory, Answer summary) throws IOException {
-        String why = new String(Files.readAllBytes(directory.resolve(WHY)), StandardCharsets.UTF_8).strip();
+        String note = new String(Files.readAllBytes(directory.resolve(WHY)), StandardCharsets.UTF_8).strip();
+        String why = ADVICE.matcher(note).replaceFirst(".");
         try (OfflineLog log = OfflineLog.readDespiteDamage(directory)) {
             Matcher range = RANGE.matcher(why);
             boolean hasRange = range.find();

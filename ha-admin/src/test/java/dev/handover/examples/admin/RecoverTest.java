@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
+import dev.handover.NodeId;
 import dev.handover.Tier;
+import dev.handover.replication.storage.StoppedVoter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -64,7 +66,9 @@ class RecoverTest {
             hosts.stop();
 
             assertRefused(hosts.type("", command, "--wait", "1"), "[b, c] were not shown", "--lost b,c");
-            assertRefused(hosts.type("no\n", command, "--lost", "b,c"), "continues from node a", "not confirmed");
+            Ran asked = hosts.type("no\n", command, "--lost", "b,c");
+            assertRefused(asked, "continues from node a", "the only copy", "It cannot be known", "not confirmed");
+            assertThat(asked.err()).doesNotContain("other copies");
             assertDone(List.of(hosts.type("yes\n", command, "--lost", "b,c")));
             assertThat(hosts.type("", command, "--lost", "b,c").out()).contains("done already");
             hosts.start("c", "b", "a");
@@ -133,11 +137,16 @@ class RecoverTest {
 
             List<Ran> runs = hosts.typeOnEach(ALL, command);
             assertDone(runs);
-            assertThat(runs.get(0).err()).contains("continues from node b", "loses no more than node c");
+            assertThat(runs.get(0).err())
+                    .contains("continues from node b", "loses no more than node c", "other copies are moved");
             hosts.start("a", "c", "b");
             hosts.count(4);
             assertThat(hosts.epoch()).isGreaterThan(epoch);
             assertThat(hosts.data("a").resolve("g/left-1/why.txt")).content().contains("ha-admin recover");
+            assertThat(Ran.command("", "log", "lost", hosts.data("a").toString())
+                            .err())
+                    .contains("has replaced the history")
+                    .doesNotContain("log lost");
         }
     }
 
@@ -182,6 +191,27 @@ class RecoverTest {
             hosts.start("a", "b", "c");
             hosts.count(3);
             assertThat(hosts.epoch()).isLessThan(100);
+        }
+    }
+
+    @Test
+    void shouldAskToRepeatARecoveryThatWasInterrupted() throws Exception {
+        try (Hosts hosts = started(Hosts.Kind.VOTERS, false)) {
+            hosts.stop();
+            for (String node : ALL) { // the second step of the command
+                try (StoppedVoter voter = StoppedVoter.tryLock(hosts.data(node), NodeId.of(node))) {
+                    voter.retire();
+                }
+            }
+            hosts.start("a", "b", "c");
+            assertThat(hosts.awaitMessage("a recovery was interrupted; run it again", "a"))
+                    .doesNotContain("_voter back");
+            List<String> command = hosts.advisedCommand("a");
+            hosts.stop();
+
+            assertDone(hosts.typeOnEach(ALL, command));
+            hosts.start("a", "b", "c");
+            hosts.count(2);
         }
     }
 

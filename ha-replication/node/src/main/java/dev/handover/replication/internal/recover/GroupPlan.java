@@ -83,8 +83,11 @@ record GroupPlan(StoredGroup stored, Action action, List<Copy> copies, OtherSite
         return " continues from " + source() + ", "
                 + (others.isEmpty() ? "the only copy" : "which loses no more than " + String.join(", ", others)) + ". "
                 + (loss.entries() == 0
-                        ? "No later entry is known; any that was acknowledged is lost."
+                        ? "Everything up to entry " + source().lastIndex() + " is kept, and nothing that was compared"
+                                + " shows a later one. It cannot be known whether later writes were acknowledged: there"
+                                + " may be none or many, and they would be lost. Check the clients' records."
                         : "Lost: at least " + loss.entries() + (loss.entries() == 1 ? " entry" : " entries")
-                                + ", acknowledged until " + loss.knownUntil() + ".");
+                                + ", acknowledged until " + loss.knownUntil()
+                                + ". It cannot be known how many more followed.");
     }
 }

@@ -162,7 +162,14 @@ public final class Recovery {
                 .silent()
                 .forEach(node -> operator.say("Warning: the host of node " + node + " does not answer. If it is"
                         + " only suspended or cut off, what it acknowledges later is lost: switch it off."));
-        operator.say("The other copies are moved to left-N in their groups' directories. Nothing is deleted.");
+        Map<GroupId, Copy> kept = new TreeMap<>();
+        plans.stream()
+                .filter(plan -> plan.action() == Action.RENEW && !plan.source().isArchive())
+                .forEach(plan -> kept.put(plan.group(), plan.source()));
+        operator.say((left(session, kept).isEmpty()
+                        ? ""
+                        : "The other copies are moved to left-N in their groups' directories. ")
+                + "Nothing is deleted.");
     }
 
     private void carryOut(Session session, Planner planner, ConfigurationStore store, VoterFiles files)
