@@ -1,6 +1,6 @@
 package dev.handover.jmh.snapshots;
 
-/** Measures the cost of snapshots. {@code docs/performance.md} has the figures. */
+/** Measures the cost of snapshots. {@code jmh/features.md} has the figures. */
 public final class SnapshotBenchmark {
     private static final String USAGE =
             """
