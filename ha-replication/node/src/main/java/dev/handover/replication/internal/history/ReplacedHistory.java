@@ -109,6 +109,7 @@ public final class ReplacedHistory {
                 }
             });
         } catch (UnsupportedOperationException e) {
+            LOG.debug("[{}] the transport cannot ask whether a recovery has replaced this node's logs", self, e);
             return List.of(); // an operator has to show this directory to the command then
         }
         CompletableFuture<Boolean> enough = environment.newFuture();
