@@ -55,7 +55,8 @@ public record VoterStatus(List<NodeId> voters, SortedMap<NodeId, String> missing
         return text.append(
                         canDecide()
                                 ? ". Start the missing voters, or name other nodes in their place"
-                                : ". Start the missing voters. If they run, compare their node ids and addresses with the voters"
+                                : ". Start the missing voters. If they run, compare their node ids and"
+                                        + " addresses with the voters"
                                         + " setting. If their data is lost, see docs/recovery.md")
                 .toString();
     }

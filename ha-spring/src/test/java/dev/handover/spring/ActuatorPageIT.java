@@ -39,8 +39,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 
 /**
- * The operations page of the actuator in Debian's chromium: it is told of changes, and has buttons for somebody whom
- * the application knows.
+ * The operations page of the actuator in Debian's chromium: it shows changes, and has buttons for authenticated
+ * users.
  */
 @Timeout(120)
 class ActuatorPageIT {

@@ -66,8 +66,8 @@ final class ArchiveCommands {
             if (answers.isEmpty()) {
                 output.say("Nothing is archived there; check --store and --group.");
             } else if (unsure) {
-                output.say(
-                        "'archive restore' takes another history by default if the configuration store names it; add --address or --database to ask.");
+                output.say("'archive restore' takes another history by default if the configuration store names"
+                        + " it; add --address or --database to ask.");
             }
             return answers.isEmpty() ? ExitCode.FAILED : ExitCode.DONE;
         }

@@ -64,7 +64,8 @@ final class Commands {
             of(
                     "--cluster",
                     NAME,
-                    "name of the cluster in the database; default: the only one, except for a recovery. With --zookeeper,"
+                    "name of the cluster in the database; default: the only one, except for a"
+                            + " recovery. With --zookeeper,"
                             + " the znode below which everything is kept; default: handover"),
             of(
                     "--node-cluster",
@@ -137,7 +138,8 @@ final class Commands {
                     "plan",
                     "writes the recovery plan of the cluster to stdout, in Markdown",
                     "What runs where, what each failure does, and the commands of each recovery with the names and"
-                            + " places of this cluster. It begins with the verdict of 'status'. Keep the plan outside the"
+                            + " places of this cluster. It begins with the verdict of 'status'. Keep"
+                            + " the plan outside the"
                             + " cluster.",
                     all(
                             List.of(
@@ -341,10 +343,13 @@ final class Commands {
             new Command(
                     "recover",
                     "the one command after a disaster: lost voters, disks or store, or rolled back volumes",
-                    "Stop all nodes. Run it on each host at the same time, each with its data directory, or once with all"
-                            + " directories. It compares them with the archive and the second site, says what is lost, and"
+                    "Stop all nodes. Run it on each host at the same time, each with its data"
+                            + " directory, or once with all"
+                            + " directories. It compares them with the archive and the second site,"
+                            + " says what is lost, and"
                             + " asks once, on the host of the first node. Then start the nodes in any order. It deletes"
-                            + " nothing, and refuses while a node runs or if no recovery is needed. If it was interrupted,"
+                            + " nothing, and refuses while a node runs or if no recovery is needed. If"
+                            + " it was interrupted,"
                             + " run it again.",
                     all(all(RecoverOptions.HOSTS, RecoverOptions.SOURCES), CLUSTER)),
             new Command(
@@ -429,9 +434,12 @@ final class Commands {
             new Command(
                     "store move",
                     "moves a stopped cluster between voters, ZooKeeper and a database",
-                    "Stop all nodes, and give the options of both stores. If one of them is voters, run it on the host of"
-                            + " each voter at the same time, each with its data directory, or once with all directories."
-                            + " Then start the nodes with the new setting, in any order. Their data stays as it is. If it"
+                    "Stop all nodes, and give the options of both stores. If one of them is voters,"
+                            + " run it on the host of"
+                            + " each voter at the same time, each with its data directory, or once"
+                            + " with all directories."
+                            + " Then start the nodes with the new setting, in any order. Their data"
+                            + " stays as it is. If it"
                             + " was interrupted, run it again before any node starts. Between ZooKeeper and a database,"
                             + " --cluster is the znode and --node-cluster the name in the database.",
                     all(all(RecoverOptions.HOSTS, List.of(NEW_STORE)), CLUSTER)),

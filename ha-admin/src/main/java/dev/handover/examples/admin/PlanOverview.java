@@ -246,7 +246,8 @@ final class PlanOverview {
         out.paragraph(
                 "On each host that you need, work as the user of the application, outside its data directory, with "
                         + TOOL
-                        + ". No command deletes a copy: delete `_old-*` and `left-N` when all is well. Paste this first:");
+                        + ". No command deletes a copy: delete `_old-*` and `left-N` when all is well."
+                        + " Paste this first:");
         out.block("sh", shell.preparation(facts.archives()));
         List<String> needs = new ArrayList<>();
         if (facts.archives().stream().anyMatch(archive -> archive.place().startsWith("file:"))) {

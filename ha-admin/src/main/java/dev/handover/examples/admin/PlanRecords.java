@@ -101,7 +101,8 @@ final class PlanRecords {
         boolean tells = perNode(List.of("trouble", "who is told", "nodes"), profile -> actions(profile, "tell"));
         out.paragraph(
                 (tells ? "" : "**The application tells no one.** Register a notification with `Continuity.tell`. ")
-                        + "A cluster that is lost cannot tell anyone, and the alerts of your monitoring are not known here.");
+                        + "A cluster that is lost cannot tell anyone, and the alerts of your monitoring"
+                        + " are not known here.");
         perNode(List.of("trouble", "automatic remedy", "nodes"), profile -> actions(profile, "on"));
         perNode(List.of("error budget", "target", "nodes"), profile -> lines(profile, "budgets", 2)
                 .map(budget -> List.of(text(budget[1]), text(budget[0]) + " %"))

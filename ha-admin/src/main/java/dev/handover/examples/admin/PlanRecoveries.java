@@ -109,9 +109,9 @@ final class PlanRecoveries {
         out.step("Take over. If it names groups that are left, run it again when the application has started. Then send"
                 + " the clients here, unless a load balancer asks for the leader.");
         out.block("sh", "ha-admin site take-over --confirm take-over");
-        out.paragraph(
-                "When the other site is back, start its nodes in any order, and restart those that have kept"
-                        + " running. When `ha-admin site status` has the exit code 0, this gives the groups back without loss:");
+        out.paragraph("When the other site is back, start its nodes in any order, and restart those that have kept"
+                + " running. When `ha-admin site status` has the exit code 0, this gives the groups"
+                + " back without loss:");
         out.block("sh", "ha-admin site switch");
     }
 

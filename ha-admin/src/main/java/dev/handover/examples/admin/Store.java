@@ -78,7 +78,8 @@ final class Store {
         List<String> named = named(arguments);
         if (named.isEmpty()) {
             throw new IllegalArgumentException(
-                    "--address, --database, --voters or --zookeeper is missing. Give --address HOST:PORT of any node, or"
+                    "--address, --database, --voters or --zookeeper is missing. Give --address"
+                            + " HOST:PORT of any node, or"
                             + " --database JDBC_URL if the nodes use one. The variable HA_ADMIN_ADDRESS or the file ~/"
                             + Settings.DEFAULT_FILE + " sets it for all commands");
         } else if (named.size() > 1) {

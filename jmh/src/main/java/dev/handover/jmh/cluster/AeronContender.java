@@ -60,7 +60,9 @@ final class AeronContender implements Contender {
     public List<String> settings() {
         return List.of(
                 "fileSyncLevel 1 for archive, catalogue and consensus module (the default, 0, forces nothing)",
-                "media driver and archive SHARED threads, back-off idle strategies (busy spinning starves seven processes on two cores) that sleep for 20 ms during the turns of other systems, the drivers' buffers in /dev/shm, UDP on loopback, all time-outs at their defaults",
+                "media driver and archive SHARED threads, back-off idle strategies (busy spinning starves seven"
+                        + " processes on two cores) that sleep for 20 ms during the turns of other systems, the"
+                        + " drivers' buffers in /dev/shm, UDP on loopback, all time-outs at their defaults",
                 "client: AeronCluster, its media driver in the client's process");
     }
 

@@ -73,7 +73,9 @@ final class HandoverContender implements Contender {
         return List.of(
                 (tls ? "TLS between the replicas (mutual, the JDK's, EC certificates), else " : "")
                         + (archive ? "an archive in a directory on the disk of the replicas, else " : "")
-                        + "defaults, with a snapshot after every 256 MiB of log; all replicas are in the in-sync set during each slice, which is checked; each syncs every command, and of three or more a commit does not wait for the slowest",
+                        + "defaults, with a snapshot after every 256 MiB of log; all replicas are in the"
+                        + " in-sync set during each slice, which is checked; each syncs every command, and of"
+                        + " three or more a commit does not wait for the slowest",
                 "client: one frame for each command over TCP to the leader's process, which submits it to its replicated log",
                 voters
                         ? "the replicas are the voters"

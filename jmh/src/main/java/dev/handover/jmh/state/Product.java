@@ -20,7 +20,8 @@ enum Product {
     IMAP(
             "imap",
             "Hazelcast IMap",
-            "one synchronous backup, in memory only, and not consistent when the network splits. The counter is an entry"
+            "one synchronous backup, in memory only, and not consistent when the network splits. The"
+                    + " counter is an entry"
                     + " processor, and the oldest member counts as the leader"),
     REDIS(
             "redis",

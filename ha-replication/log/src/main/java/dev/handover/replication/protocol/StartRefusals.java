@@ -40,7 +40,8 @@ final class StartRefusals {
                 : "The group's configuration is at epoch " + configuration.epoch()
                         + ", but this replica has seen epoch "
                         + state.highestEpoch
-                        + ": the configuration store was rolled back or replaced. Give it its newest state back. If that is lost, "
+                        + ": the configuration store was rolled back or replaced. Give it its newest state"
+                        + " back. If that is lost, "
                         + RebuildAdvice.RECOVER;
     }
 
@@ -59,7 +60,8 @@ final class StartRefusals {
                 ? null
                 : "There is data of lineage " + state.lineage + " up to epoch " + state.highestEpoch
                         + " in the data directory, but the configuration store knows no such group. It points to the wrong"
-                        + " cluster, or was wiped: correct the connect string, or give the store its data back. If that is lost, "
+                        + " cluster, or was wiped: correct the connect string, or give the store its data"
+                        + " back. If that is lost, "
                         + RebuildAdvice.RECOVER
                         + ". With a database or ZooKeeper, add --nodes with the ids of all nodes";
     }

@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * I6, I7: a linearizable read sees everything that anybody considered committed when it arrived, and a leader confirms
- * none before its barrier.
+ * I6, I7: a linearizable read sees everything that any replica considered committed when it arrived, and a leader
+ * confirms none before its barrier.
  */
 final class ReadChecker {
     private final CommitChecker commits;

@@ -79,7 +79,8 @@ public final class LeftLogs {
                 : parting >= log.lastIndex()
                         ? "The other site had all its entries"
                         : "The entries " + (parting + 1) + " to " + log.lastIndex() + " exist only here, and may have"
-                                + " been acknowledged; 'ha-admin log lost DIRECTORY' shows them, with the node's data directory";
+                                + " been acknowledged; 'ha-admin log lost DIRECTORY' shows them, with the"
+                                + " node's data directory";
         return "This site gave way to the other one. This log of lineage " + log.lineage() + " ends at entry "
                 + log.lastIndex() + ". " + only;
     }

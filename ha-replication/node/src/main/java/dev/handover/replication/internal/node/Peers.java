@@ -398,7 +398,8 @@ public final class Peers implements TransportListener {
                 if (Succession.replaces(ours, theirs.lineage()) || Succession.replaces(theirs.lineage(), ours)) {
                     return "'ha-admin recover' has replaced the history of group " + replica.group() + " on node "
                             + (Succession.replaces(ours, theirs.lineage()) ? peer.node() : node.self())
-                            + ". Restart that node: it then sets its log aside. If the command was interrupted, repeat it";
+                            + ". Restart that node: it then sets its log aside. If the command was"
+                            + " interrupted, repeat it";
                 }
                 return "group " + replica.group() + " has lineage " + ours + " on node " + node.self() + " and "
                         + theirs.lineage() + " on node " + peer.node()

@@ -96,7 +96,8 @@ final class LostCopies {
                 : one ? "" : ", and restart this node";
         return what + here + remedy + "; after a restore, that is the one that was restored" + then
                 + ". Only if no such directory is left, " + RecoverAdvice.of(replica)
-                + ". It uses an older copy or the archive. Without any, --begin-empty gives up everything that the group"
+                + ". It uses an older copy or the archive. Without any, --begin-empty gives up"
+                + " everything that the group"
                 + " has stored";
     }
 }
