@@ -24,8 +24,56 @@ import org.jspecify.annotations.Nullable;
  * AND epoch <= ?}, and pass the number of updated rows to {@link #requireUpdated}.
  *
  * <p>The first use creates the table and the row if they are missing. May be used by any number of threads, at every
- * isolation level. Tested with PostgreSQL, MariaDB and H2. {@code docs/leader-election.md} has the DDL for each
- * database.
+ * isolation level. Any data source works, with auto-commit on or off, and connections are returned as they were.
+ *
+ * <p><b>The table.</b> If you create it yourself, the application needs only {@code SELECT}, {@code INSERT} and {@code
+ * UPDATE}:
+ *
+ * <pre>{@code
+ * -- PostgreSQL
+ * CREATE TABLE handover_fence (resource VARCHAR(200) PRIMARY KEY, epoch BIGINT NOT NULL);
+ * -- MariaDB, MySQL
+ * CREATE TABLE handover_fence (resource VARCHAR(200) CHARACTER SET utf8mb4 COLLATE utf8mb4_bin PRIMARY KEY,
+ *     epoch BIGINT NOT NULL) ENGINE=InnoDB;
+ * -- Oracle: RESOURCE is a reserved word
+ * CREATE TABLE handover_fence ("RESOURCE" VARCHAR2(200 CHAR) PRIMARY KEY, epoch NUMBER(19) NOT NULL);
+ * -- SQL Server
+ * CREATE TABLE handover_fence (resource NVARCHAR(200) COLLATE Latin1_General_100_BIN2 PRIMARY KEY,
+ *     epoch BIGINT NOT NULL);
+ * -- H2 and others
+ * CREATE TABLE handover_fence (resource VARCHAR(200) NOT NULL PRIMARY KEY, epoch BIGINT NOT NULL);
+ * }</pre>
+ *
+ * <p>If the row is deleted while the application runs, calls fail with a {@code FencedException}. Insert the row again
+ * with the highest epoch that was used.
+ *
+ * <p><b>Databases.</b>
+ *
+ * <ul>
+ * <li>PostgreSQL and MariaDB with InnoDB are tested at {@code READ COMMITTED}, {@code REPEATABLE READ} and {@code
+ * SERIALIZABLE}. MariaDB is tested with {@code innodb_snapshot_isolation} on and off, and with {@code
+ * useAffectedRows=true}, which makes {@code requireUpdated} refuse an update that changes no value.
+ * <li>H2 is tested. Do not use {@code SERIALIZABLE}: its snapshot can be older than the lock, so the work may miss the
+ * previous transaction.
+ * <li>SQLite is tested with one writer at a time.
+ * <li>MySQL, Oracle and SQL Server are not tested. Serialization failures of Oracle ({@code ORA-08177}) and of SQL
+ * Server's {@code SNAPSHOT} level are thrown, not retried.
+ * <li>Clusters with several writable nodes (Galera, Group Replication in multi-primary mode) are not tested. Send all
+ * fenced transactions to one node, because row locks are local to a node.
+ * </ul>
+ *
+ * <p><b>Errors that roll back the whole transaction.</b> After a lost connection or one of the following errors, {@code
+ * inTransaction} commits nothing, even if the work has caught the error. If you expect an error, set a savepoint before
+ * the statement and roll back to it.
+ *
+ * <ul>
+ * <li>PostgreSQL: all errors.
+ * <li>MariaDB and MySQL: deadlocks, serialization failures and a full lock table. Lock time-outs count only with {@code
+ * innodb_rollback_on_timeout=ON}.
+ * <li>SQL Server: deadlocks and severe errors, and all run-time errors with {@code XACT_ABORT ON}.
+ * <li>SQLite: conflicts with {@code ON CONFLICT ROLLBACK}, a full disk and similar errors.
+ * <li>H2 and Oracle: deadlocks. Oracle rolls back only the statement, and the fence rolls back the rest.
+ * </ul>
  */
 public final class JdbcFence implements FencingGuard {
     private static final int MAX_NAME_LENGTH = 200;
@@ -213,6 +261,9 @@ public final class JdbcFence implements FencingGuard {
      * <p>Blocks while other transactions of the same resource run. Deadlocks and serialization failures before the work
      * begins are repeated for up to 30 s; later ones are thrown, see {@link #rerunningWork}.
      *
+     * <p>DDL commits implicitly on MariaDB, MySQL and Oracle. The statements after it are fenced, but form a separate
+     * transaction.
+     *
      * @throws FencedException if a higher epoch was admitted; nothing was committed
      * @throws OutcomeUnknownException if the connection failed during the commit: the transaction may be committed or
      *     not
@@ -328,6 +379,11 @@ public final class JdbcFence implements FencingGuard {
      *
      * <p>The first call checks whether the table and the row exist, and creates them over a second connection if they
      * do not. To avoid that, call {@link #prepare} when the application starts.
+     *
+     * <p>On PostgreSQL, call it again as the last statement if your code catches an {@code SQLException}, because
+     * {@code COMMIT} after a failed statement rolls back without an error. On other databases, do not catch such
+     * exceptions inside the transaction: after a rollback by the database, the next statement begins a new transaction,
+     * which only {@code inTransaction} detects.
      *
      * @throws FencedException if a higher epoch was admitted
      * @throws IllegalStateException if the connection is in auto-commit mode, in which the row would be unlocked before

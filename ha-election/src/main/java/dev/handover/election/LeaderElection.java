@@ -62,6 +62,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Methods may be called from any thread, and none blocks except {@link Builder#start}, {@link #close} and {@link
  * #awaitClosed}. Futures fail with a {@code TransferRefusedException} (nothing was done, and the message has the
  * reason), or with an {@code IOException} or {@code TimeoutException} (it may have been done: check who leads).
+ *
+ * <p><b>Order of candidates.</b> The target of {@code transferTo} comes first, for 2 s. Otherwise the order is: higher
+ * priority, the zone of the last leader, longer candidacy. Candidates apply 60 ms apart. A candidate that died within
+ * the last session time-out is still listed, and delays the others by 60 ms.
+ *
+ * <p><b>Connection.</b> Until there is a session, {@code current()} returns {@code Unsure} with the reason. It also
+ * does so as soon as the connection is lost. If the session survives, the leadership continues with the same epoch. A
+ * lasting problem is logged once with its remedy, and again when it is resolved. In each sixth of the session time-out,
+ * the election sends one write, and each candidate seven small reads.
+ *
+ * <p>During a rolling upgrade, candidates of releases without leases can take part. They rely on the session alone.
  */
 public final class LeaderElection implements Pausable, AutoCloseable {
     private final String path;
@@ -448,6 +459,11 @@ public final class LeaderElection implements Pausable, AutoCloseable {
          * connections to a healthy leader that still reaches ZooKeeper. The first leader learns of it a moment later
          * from its watch. The epoch protects the resource meanwhile.
          *
+         * <p>A host that does not answer, or whose name cannot be resolved, is not considered dead. The session
+         * time-out then decides. Without TLS, any process that reaches the port can occupy its 256 connections, so that
+         * a failover waits for the session time-out. An attacker who redirects a candidate (DNS, ARP, routes) can
+         * depose a healthy leader.
+         *
          * @param address host that the other candidates can reach, and port (0 for any)
          */
         public Builder fastTakeOver(InetSocketAddress address) {
@@ -465,6 +481,9 @@ public final class LeaderElection implements Pausable, AutoCloseable {
          * to be the leader, and only such processes get an answer. Use it on all candidates or on none: candidates with
          * and without TLS cannot watch each other, and wait for the end of the session. A refused connection cannot be
          * encrypted, so an attacker who can reset connections between the hosts can forge it with TLS, too.
+         *
+         * <p>A client without a trusted certificate is disconnected after 5 s. Candidates can be switched to TLS one by
+         * one.
          *
          * @param tls called for each connection, so that certificates can be renewed; for example ha-netty's {@code
          *     RenewableTls}, or {@code () -> context}
@@ -493,6 +512,20 @@ public final class LeaderElection implements Pausable, AutoCloseable {
          * default, nothing is recorded. The directory is created if it is missing. The file has lines of JSON that are
          * chained with SHA-256, of which the newest 96 KiB are kept. {@code ha-admin evidence verify} checks it.
          *
+         * <p>The field {@code failure} says how the leader ended, and determines where {@code recoveryMicros} begins:
+         *
+         * <ul>
+         * <li>{@code hand-over}: it was closed or paused, or gave up the leadership. The time begins when this
+         * candidate saw that.
+         * <li>{@code killed}: {@code fastTakeOver} found its process gone. The time begins when its port refused
+         * connections.
+         * <li>{@code unobserved}: its session ended. The time begins with the last renewal of the lease that this
+         * candidate saw.
+         * </ul>
+         *
+         * <p>The time ends when this candidate knew the next leader. It is null if the candidate did not see the
+         * beginning. {@code ha-admin evidence export FILE --csv} prints the records as a table.
+         *
          * @param directory for records only; elections and candidates may share it
          */
         public Builder recordFailovers(Path directory) {
@@ -500,7 +533,11 @@ public final class LeaderElection implements Pausable, AutoCloseable {
             return this;
         }
 
-        /** Sets the key that signs the records of {@link #recordFailovers}; default none. */
+        /**
+         * Sets the key that signs the records of {@link #recordFailovers}; default none.
+         *
+         * <p>{@code EvidenceKey.read} of ha-replication reads a key from a file.
+         */
         public Builder evidenceKey(EvidenceSigner key) {
             evidenceKey = Objects.requireNonNull(key, "key");
             return this;

@@ -29,6 +29,14 @@ import org.jspecify.annotations.Nullable;
  * <p>It has no access control, and listens only on 127.0.0.1 unless another host is given. In production, use an
  * ensemble.
  *
+ * <p>The jar of a Spring Boot application with ha-spring can run it, too. Use a copy of the jar, because the server
+ * hangs if its jar is rebuilt:
+ *
+ * <pre>{@code
+ * java -cp orders.jar -Dloader.main=dev.handover.election.zookeeper.DevelopmentZooKeeper
+ *     org.springframework.boot.loader.launch.PropertiesLauncher data/zookeeper 2181
+ * }</pre>
+ *
  * @deprecated New applications need no ZooKeeper: {@code HaNode.builder(...).voters("self")} is enough for development.
  *     This class continues to work.
  */

@@ -48,6 +48,8 @@ import org.slf4j.Logger;
  * with {@link #close()}; afterwards a server can be started again on the same directory. TTL and container znodes are
  * not supported. Methods may be called from any thread.
  *
+ * <p>The server has no TLS and no access control, so only the applications may reach its ports.
+ *
  * @deprecated New applications need no ZooKeeper: use {@code HaNode.builder(...).voters("self")} for development, and
  *     name three nodes in production. This class continues to work.
  */

@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Opens the ZooKeeper sessions of a Curator client so that it does not fill the log while ZooKeeper is away: {@code
  * CuratorFrameworkFactory.Builder.zookeeperFactory}. Each client needs one of its own.
+ *
+ * <p>A slow name server delays only the first look-up of a host. Later connections use the last address if there is no
+ * answer within 200 ms. Addresses are not resolved to names (PTR records), unless a JAAS login with Kerberos needs
+ * that. Handover's own clients behave in the same way.
  */
 public final class QuietZooKeeperFactory implements ZookeeperFactory {
     private @Nullable Servers last;

@@ -96,7 +96,7 @@ class ZooKeeperAccessTest {
         }
     }
 
-    /** The steps of docs/security.md. */
+    /** The steps of docs/operations/zookeeper.md. */
     @Test
     void shouldCloseARunningClusterStepByStep() throws Exception {
         ZooKeeperAccess authenticatedOnly = ORDERS.withAcl("world:anyone:cdrwa");

@@ -24,6 +24,20 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p>The method must be {@code void}, with exactly one {@code @Scheduled(cron = ..., zone = ...)}. A run at fixed hours
  * is due once on each day, even when daylight-saving time begins or ends.
+ *
+ * <p>If daylight-saving time skips the hour of a run, it begins right after the change. Runs that were due before the
+ * first start, or before a change of the schedule, are not made up for. An attempt that ended with its process counts
+ * as one of the ten. After the last attempt, or when the run is too late, an error is logged and the schedule
+ * continues.
+ *
+ * <p>A run is finished when the method returns and the leadership in which it began is still valid. Otherwise the run
+ * begins again, so the method may return early when its leadership has ended. The record is named {@code
+ * job:NAME:CLASS.METHOD}, so a renamed method begins a new record. No run begins while the configuration store does not
+ * answer.
+ *
+ * <p>The method must not be {@code @Async}. It runs on the scheduler's thread, like any cron job, and never overlaps
+ * itself. Its failures go to the log and to the observation {@code tasks.scheduled.execution}, not to the scheduler's
+ * {@code ErrorHandler}.
  */
 @Documented
 @Reflective // for native images, as LeaderOnly

@@ -28,6 +28,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>The first two protect only until the method returns, so they refuse methods whose work continues afterwards (a
  * future, a {@code Mono}). The application does not start if the annotation would have no effect: see
  * {@link LeaderOnly}.
+ *
+ * <p>An {@code @Async} method may return a future, because it does its work before it returns. With a reactive type,
+ * other guards are asked at each subscription. No node is needed if the epoch is a parameter.
  */
 @Documented
 @Reflective // for native images: the advice reads the annotation and calls the method by reflection

@@ -36,6 +36,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>If the method has other annotations, {@link LeaderOnly}, {@code @Retryable} and {@code @Cacheable} apply outside
  * of the guard, so cached values are served while its circuit breaker is open. A transaction is inside, so each attempt
  * has its own. The application does not start if the annotation would have no effect: see {@link LeaderOnly}.
+ *
+ * <p>A {@code Mono} can be retried. A {@code Flux} counts as one call and is not retried, and its time limit covers the
+ * whole stream. A plain {@code Future} is polled, at most every 20 ms.
  */
 @Documented
 @Reflective // for native images: the advice reads the annotation and calls the method by reflection

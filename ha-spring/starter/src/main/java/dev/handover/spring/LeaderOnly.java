@@ -47,6 +47,33 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>The application does not start if the annotation would have no effect. This is the case if nothing can elect a
  * leader, if a proxy cannot intercept the method ({@code private}, {@code final}, {@code static}), and if the method is
  * called from within its own bean.
+ *
+ * <p>Proxies also cannot intercept final classes, records, and beans that a {@code BeanPostProcessor} needs before
+ * proxies exist. A call within the same bean is allowed if the calling method has the same annotation. On objects that
+ * are not Spring beans, the annotation has no effect. The check also runs with {@code handover.enabled=false}.
+ *
+ * <p>Where Handover is not configured, {@code handover.allow-unprotected-methods=true} runs annotated methods on every
+ * instance, with epoch 0, and logs a warning that lists them. The property has no effect where there is a group, a
+ * {@code LeadershipSource} bean, a fence or a guard, with voters, or on instances without a data directory. Test slices
+ * such as {@code @WebMvcTest} do not need it.
+ *
+ * <p><b>Reactive types</b> need Reactor. A subscription is cancelled with a {@code NotLeaderException} when the
+ * leadership ends. A reactive {@code @Scheduled} method is skipped on other instances, like a {@code void} method.
+ *
+ * <p><b>Order.</b> Annotations apply in this order, from the outside in, whatever order is configured for them:
+ *
+ * <ol>
+ * <li>{@code @Async}, {@code @Retryable} and {@code @ConcurrencyLimit}, so the leadership is checked when the method
+ * begins and before each attempt;
+ * <li>{@code @LeaderOnly}, so other instances do not answer from their caches;
+ * <li>cache annotations, on beans with a {@code @Guarded} method;
+ * <li>{@code @Guarded}, whose circuit breaker counts each attempt of {@code @Retryable};
+ * <li>{@code @Transactional} and all others, so each attempt has its own transaction;
+ * <li>{@code @Fenced}, so the fence is checked within the transaction.
+ * </ol>
+ *
+ * <p><b>Elections</b> have events and a component in {@code health}, like groups. To use the leadership of one in other
+ * code, declare a {@code LeadershipSource} bean that returns {@code node.leadership("billing")}.
  */
 @Documented
 @Reflective // for native images: the advice reads the annotation and calls the method by reflection
