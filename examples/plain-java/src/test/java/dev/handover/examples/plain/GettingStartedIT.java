@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Does what the README and then docs/getting-started.md say, as a reader does: in one copy of this project, so that the
- * libraries are compiled once. Only the ports are others.
+ * Follows the README and then docs/start/plain-java.md, as a reader does. Both use one copy of this project, so that
+ * the libraries are compiled once. Only the ports differ.
  */
 @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class GettingStartedIT {
@@ -31,6 +31,87 @@ class GettingStartedIT {
             "(?:Save this as `([^`]+)`[^\\n]*:\\n\\n)?```(?:sh|xml|java|properties)\\n(.*?)```", Pattern.DOTALL);
     /** What the page says that a command prints. */
     private static final Pattern ANSWER = Pattern.compile("^(?:buy|java) .*# (seat.*)", Pattern.MULTILINE);
+
+    /** A further step in the format of the page: a typed state machine runs in the project of the tutorial. */
+    private static final String STATE_MACHINE =
+            """
+            Save this as `src/main/java/Theatre.java`:
+
+            ```java
+            import dev.handover.GroupId;
+            import dev.handover.NodeId;
+            import dev.handover.netty.NettyTransport;
+            import dev.handover.replication.Command;
+            import dev.handover.replication.HaNode;
+            import dev.handover.replication.StateSnapshot;
+            import dev.handover.replication.typed.TypedLog;
+            import dev.handover.replication.typed.TypedStateMachine;
+            import java.io.InputStream;
+            import java.nio.file.Path;
+            import java.time.Duration;
+            import java.util.List;
+            import java.util.TreeMap;
+
+            public class Theatre {
+                public record Booking(String customer, List<Integer> seats) {
+                    public Booking {
+                        seats = List.copyOf(seats); // a command without seats is rejected here, before it is applied
+                    }
+                }
+
+                public static class Owners extends TreeMap<Integer, String> {}
+
+                static class Seats extends TypedStateMachine<Booking, Boolean> {
+                    private Owners owners = new Owners();
+
+                    Seats() {
+                        super(new Json<>(Booking.class), new Json<>(Boolean.class));
+                    }
+
+                    @Override
+                    public Boolean apply(Booking booking, Command entry) { // no clock, no random numbers, no I/O
+                        if (booking.seats().stream().anyMatch(owners::containsKey)) {
+                            return false;
+                        }
+                        booking.seats().forEach(seat -> owners.put(seat, booking.customer()));
+                        return true;
+                    }
+
+                    @Override
+                    public StateSnapshot snapshot() { // so that the log can be shortened
+                        byte[] json = Json.MAPPER.writeValueAsBytes(owners);
+                        return (StateSnapshot.Handle) out -> out.write(json);
+                    }
+
+                    @Override
+                    public void restore(InputStream in) {
+                        owners = Json.MAPPER.readValue(in, Owners.class);
+                    }
+                }
+
+                public static void main(String[] args) throws Exception {
+                    try (HaNode node = HaNode.builder(NodeId.of("a"))
+                            .voters("self")
+                            .transport(NettyTransport.listen())
+                            .dataDirectory(Path.of("data"))
+                            .start()) {
+                        Seats seats = new Seats();
+                        TypedLog<Booking, Boolean> log = TypedLog.of(node.join(GroupId.of("seats"), seats), seats);
+                        log.log().awaitInSync(Duration.ofMinutes(1)).get();
+                        boolean anna = log.submit(new Booking("anna", List.of(12, 13))).get();
+                        boolean ben = log.submit(new Booking("ben", List.of(13, 14))).get();
+                        System.out.println("seats for anna: " + anna + ", for ben: " + ben);
+                    }
+                }
+            }
+            ```
+
+            ```sh
+            javac -cp 'target/classes:target/dependency/*' -d target/classes src/main/java/Theatre.java
+            java @jvm.options Theatre 2> theatre.log # seats for anna: true, for ben: false
+            rm -r data
+            ```
+            """;
 
     private static final Duration LONG = Duration.ofSeconds(60);
 
@@ -122,7 +203,7 @@ class GettingStartedIT {
 
     private void followGettingStarted() throws Exception {
         Path tickets = directory.resolve("tickets");
-        Matcher step = STEP.matcher(ProjectFiles.page("getting-started.md"));
+        Matcher step = STEP.matcher(ProjectFiles.page("start/plain-java.md") + STATE_MACHINE);
         int answers = 0;
         while (step.find()) {
             String text = step.group(2);
@@ -143,7 +224,7 @@ class GettingStartedIT {
                 assertThat(page(shell.port("9102"))).contains("\"shared\"");
             }
         }
-        assertThat(answers).as("answers that the page shows").isEqualTo(6);
+        assertThat(answers).as("answers that the steps show").isEqualTo(6);
         assertThat(tickets.resolve("data")).as("deleted at the end").doesNotExist();
     }
 

@@ -46,13 +46,15 @@ class ManualProgramsTest {
     }
 
     static List<Program> programs() throws IOException {
-        try (Stream<Path> docs = Files.list(ProjectFiles.ROOT.resolve("docs"))) {
+        try (Stream<Path> docs = Files.walk(ProjectFiles.ROOT.resolve("docs"))) {
             List<Program> programs = Stream.concat(Stream.of(ProjectFiles.ROOT.resolve("README.md")), docs)
                     .filter(page -> page.toString().endsWith(".md"))
                     .sorted()
                     .flatMap(ManualProgramsTest::programs)
                     .toList();
-            assertThat(programs).extracting(Program::page).contains("commands-and-reads.md", "leader-election.md");
+            assertThat(programs)
+                    .extracting(Program::page)
+                    .contains("README.md", "commands-and-reads.md", "jobs.md", "plain-java.md");
             return programs;
         }
     }
