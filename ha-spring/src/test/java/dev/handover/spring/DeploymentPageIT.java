@@ -18,8 +18,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The first example of docs/spring.md as pods of the Deployment of docs/deployment.md, one after the other, with its
- * variables and probes. The database is an H2 file, which H2 closes at a signal while the node stops.
+ * Runs the first example of docs/start/spring-boot.md as pods of the Deployment of docs/operations/deploy.md, one after
+ * the other, with its variables and probes. The database is an H2 file, which H2 closes at a signal while the node
+ * stops.
  */
 @Timeout(400)
 class DeploymentPageIT {
@@ -58,7 +59,7 @@ class DeploymentPageIT {
 
     @Test
     void shouldContinueAtOnceAfterAStopAndAfterTheLeaseAfterAKill() throws Exception {
-        manifest = PageSource.block("deployment.md", "yaml", "apiVersion: apps/v1\nkind: Deployment");
+        manifest = PageSource.block("operations/deploy.md", "yaml", "apiVersion: apps/v1\nkind: Deployment");
         String job = PageSource.block("java", "@Component\nclass Billing").replace("10_000", "200");
         Path classes = PageSource.compile(
                 directory, "Application.java", APPLICATION + job + PageSource.block("java", "record Price"));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real API server accepts the manifests of docs/deployment.md as they stand. No controller or pod runs. */
+/** A real API server accepts the manifests of docs/operations/deploy.md as they stand. No controller or pod runs. */
 @Timeout(300)
 class KubernetesApiIT {
     private static final Duration START = Duration.ofSeconds(180);
@@ -92,7 +92,7 @@ class KubernetesApiIT {
 
     private static List<String> manifests() throws IOException {
         return Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL)
-                .matcher(ProjectFiles.page("deployment.md"))
+                .matcher(ProjectFiles.page("operations/deploy.md"))
                 .results()
                 .map(block -> block.group(1))
                 .toList();

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The program of the README runs as the module that docs/deployment.md describes. Needs the jars, not their classes.
+ * The program of the README runs as the module that docs/operations/deploy.md describes. Needs the jars, not their
+ * classes.
  */
 @Timeout(120)
 class JavaModulesIT {
@@ -30,7 +31,7 @@ class JavaModulesIT {
 
     @Test
     void shouldRunAsAModule() throws Exception {
-        String page = ProjectFiles.page("deployment.md");
+        String page = ProjectFiles.page("operations/deploy.md");
         sortJars();
         Path sources = Files.createDirectories(directory.resolve("source/tickets"));
         Files.writeString(sources.resolveSibling("module-info.java"), only(MODULE, page));

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** HAProxy of Debian before two nodes, with the configuration that docs/deployment.md shows. */
+/** HAProxy of Debian before two nodes, with the configuration that docs/operations/deploy.md shows. */
 @Timeout(180)
 class FrontIT {
     private static final Logger LOG = LoggerFactory.getLogger(FrontIT.class);
@@ -55,7 +55,7 @@ class FrontIT {
                 .start();
         int port = FreePort.next();
         int steadyPort = FreePort.next();
-        Matcher block = Pattern.compile("(?s)```haproxy\n(.*?)```").matcher(ProjectFiles.page("deployment.md"));
+        Matcher block = Pattern.compile("(?s)```haproxy\n(.*?)```").matcher(ProjectFiles.page("operations/deploy.md"));
         assertThat(block.find()).isTrue();
         KvNode a = cluster.node("a");
         KvNode b = cluster.node("b");
