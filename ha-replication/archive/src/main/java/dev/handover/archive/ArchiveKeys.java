@@ -10,11 +10,18 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The keys of an archive. The first one encrypts new objects, and all of them decrypt. To rotate a key, put a new one
- * before it. When the {@linkplain ArchiveSettings#retention retention} has passed, the nodes encrypt the remaining
- * objects of the old key again, and log that it can be removed.
+ * The keys of an archive. The first one encrypts new objects, and all of them decrypt.
  *
  * <p>Every object is encrypted with its own key, which is derived from one of these keys and the object's header.
+ *
+ * <p>To rotate a key, first add the new one after it on all nodes, so that every node can decrypt with it. Then move
+ * the new one to the front. When the {@linkplain ArchiveSettings#retention retention} has passed, the nodes encrypt the
+ * remaining objects of the old key again, and log that it can be removed. If it is removed earlier, a restore may fail.
+ * Objects from before the first key are also encrypted when the retention has passed.
+ *
+ * <p>All nodes need the same key under the same name. A node with another key, or with none, stores nothing in an
+ * encrypted archive and reports {@code BLOCKED}. Objects that were encrypted with another key of the same name count as
+ * damaged, and are replaced.
  */
 public final class ArchiveKeys {
     private static final ArchiveKeys NONE = new ArchiveKeys(KeyRing.NONE);

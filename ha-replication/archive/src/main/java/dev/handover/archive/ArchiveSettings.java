@@ -7,6 +7,26 @@ import java.util.Objects;
  * Where and how the groups of a node are archived. Use the same settings on all nodes, because any of them may have to
  * archive. A later release may add components, so use the {@code with} methods.
  *
+ * <p>Objects are written and deleted as follows:
+ *
+ * <ul>
+ *   <li>An in-sync follower uploads, or the leader if there is none. A node that archives nothing is replaced after
+ *       about 20 seconds. Entries are uploaded after {@code interval}, or as soon as there are 8 MiB.
+ *   <li>While the store is unavailable, in-sync nodes keep the entries that are not archived, up to
+ *       {@code backlogBytes}. They keep less if the disk has less than 1 GiB free beside its reserve. A node that
+ *       returns to the in-sync set waits 35 seconds for others to upload the entries that it lacks, and then uploads a
+ *       snapshot. Disposable nodes wait only half a second, and replace an uploader at once.
+ *   <li>A snapshot is archived after a day, or when the log after the last one is larger than that snapshot and than 64
+ *       MiB. This is checked every 15 minutes and after every 256 MiB of log.
+ *   <li>Uploading a snapshot uses at most a third of a processor, and compressing the log at most a twentieth. The
+ *       rest, and log that arrives faster than 32 MiB a second, is stored uncompressed.
+ *   <li>An object is deleted when no state within the retention needs it. The nodes must also have archived the group
+ *       for that long, so a wrong clock deletes nothing.
+ *   <li>A history from before a restore or forced recovery is deleted when the present one can be restored, and has
+ *       been archived for the whole retention and at least a week. If objects were added to it in that time, it belongs
+ *       to another cluster and is never deleted.
+ * </ul>
+ *
  * @param store place of the archive. Groups are distinguished by their names only, so each application needs its own
  *     store or prefix. The node closes the store
  * @param keys keys that encrypt the objects; {@link ArchiveKeys#none} by default

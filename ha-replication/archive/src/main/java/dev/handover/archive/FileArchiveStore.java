@@ -62,6 +62,10 @@ public final class FileArchiveStore implements ArchiveStore {
      *
      * <p>Storing the first object also creates the file {@code .handover-archive}, which identifies the directory. From
      * then on, neither an empty mount point nor another volume is mistaken for the archive.
+     *
+     * <p>Each node remembers that identity in the file {@code _archive} of its data directory. If it differs, the node
+     * reports {@code BLOCKED} until the right volume is back. The event shows the command that starts an empty archive
+     * instead. If the volume hangs, only the archive and new groups wait for it.
      */
     public static FileArchiveStore open(Path directory) throws IOException {
         return new FileArchiveStore(directory.toAbsolutePath().normalize(), null);

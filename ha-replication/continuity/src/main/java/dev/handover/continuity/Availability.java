@@ -11,6 +11,9 @@ import java.time.Instant;
  * <p>A minute, hour or day counts when half of it was measured, or as soon as it has an interruption. The share is
  * calculated from the measured time, but from at least half of the minute, hour or day.
  *
+ * <p>A node keeps the measurement in the file {@code _availability} of its data directory. It writes the file every ten
+ * minutes, after an interruption, and when it is closed. To start from zero, delete the file while the node is stopped.
+ *
  * @param measured time in which this node has read through the leader once a second. Nothing is known about other times
  * @param interrupted part of the measured time in which no read was answered
  * @param minutes number of minutes that count

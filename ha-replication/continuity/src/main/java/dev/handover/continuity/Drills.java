@@ -39,6 +39,17 @@ import org.slf4j.Logger;
  *
  * <p>Methods may be called from any thread and do not block. Each call has its own daemon thread, on which its future
  * completes.
+ *
+ * <p>A deployment is assumed to be under way while nodes run different releases, a node drains, or the in-sync set has
+ * changed within {@code DrillOptions.settle}. With voters, an isolated leader cannot see its successor, so
+ * {@code ISOLATE} lasts six failure timeouts, or the target if that is longer. Otherwise it ends when another node has
+ * led for a second.
+ *
+ * <p>The weekly drill takes the group whose last drill is the oldest. If it is refused, it is retried about every
+ * minute. In the second half of the window, the next group that is ready takes its place.
+ *
+ * <p>Nodes of a release without {@code stop} ignore it. While the configuration store does not answer, a node keeps the
+ * state that it read last.
  */
 public final class Drills implements AutoCloseable {
     private static final Logger LOG = Loggers.of(Drills.class);

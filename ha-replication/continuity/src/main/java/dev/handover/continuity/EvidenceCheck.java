@@ -19,6 +19,38 @@ import org.jspecify.annotations.Nullable;
  * The result of checking exported records: whether they are as they were written. Needs no cluster. Later releases may
  * add components.
  *
+ * <p>A record has these fields:
+ *
+ * <ul>
+ *   <li>{@code number}, {@code chain}, {@code oldest}, {@code previous}, {@code signature}, {@code hash}: the chain and
+ *       its id, which the first record lacks. {@code oldest} is the first record that was kept at that time.
+ *   <li>{@code kind}, {@code failure}, {@code detail}: {@code real}, {@code planned} or {@code drill}, and what was
+ *       observed.
+ *   <li>{@code group}, {@code from}, {@code to}, {@code epoch}, {@code observer}: the old and the new leader, and the
+ *       node that wrote the record. An election has {@code election}, its znode, instead of {@code group}, and only the
+ *       fields that a candidate can know.
+ *   <li>{@code cluster}, {@code release}, {@code application}, {@code settings}: the cluster, the releases of Handover
+ *       and of the state machine, and a digest of the node's settings.
+ *   <li>{@code at}: when the new leader won, by its clock in UTC. Without a change of leader, when the event ended.
+ *   <li>{@code suspectedMicros}, {@code wonMicros}, {@code recoveryMicros}: monotonic time from the loss of the old
+ *       leader until it was suspected, until the new one won, and until it served.
+ *   <li>{@code knownIndex}, {@code lostEntries}: how far the observer knew the log, and how much of that was lost.
+ *   <li>{@code targetMicros}, {@code result}: the target, if there is one, and whether it was met.
+ *   <li>{@code inSyncBefore}, {@code inSyncAfter}: the nodes with a copy before and after.
+ *   <li>{@code untested}: failures about which the record says nothing.
+ *   <li>{@code drillNumber}, {@code askedBy}: the drill that caused the event, and who requested it.
+ * </ul>
+ *
+ * <p>A checkpoint in a log has the name of the records, the number and hash of the newest one, the id of the chain, and
+ * the signature if there is a key. With its parts on separate lines, it is a C2SP checkpoint (c2sp.org/tlog-checkpoint)
+ * with that hash in place of a Merkle root. Log lines may be escaped in JSON, prefixed, coloured or wrapped. The short
+ * form of {@code Continuity.checkpoint()}, number and hexadecimal hash, is accepted too.
+ *
+ * <p>After a loss of the configuration store, a new chain begins with record 1 and another id. Check the export of each
+ * chain separately, with the logs of all nodes. A chain of which the logs have no checkpoint is reported, because it
+ * could be forged. Checkpoints of releases that did not name the chain count for every export, so leave out those of
+ * the other chain.
+ *
  * @param records number of lines that were read
  * @param first number of the oldest record; 0 if there is none
  * @param last number of the newest record; 0 if there is none

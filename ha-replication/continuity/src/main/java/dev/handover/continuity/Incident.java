@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * A period in which something was wrong with the cluster. It combines everything that one cause led to, as the
  * cluster's nodes have seen it. Later releases may add components.
  *
+ * <p>Troubles that begin within a minute of each other form one incident, which closes when all are resolved. Clues
+ * about a lost leader itself come first. A killed process leaves no clues of its own.
+ *
  * @param id unique id in the cluster
  * @param opened when the first trouble began
  * @param closed when the last trouble was over; null while one is not

@@ -10,13 +10,32 @@ import org.jspecify.annotations.Nullable;
  * What is known about one failure: whether the application has survived it, when last, and how. A value that was never
  * observed or measured is null. Later releases may add components.
  *
+ * <p>The recovery time is measured as follows:
+ *
+ * <ul>
+ *   <li>A failover begins with the old leader's last sign of life, or with the end of its connection if it was killed
+ *       while idle. A leadership transfer begins when the new leader learns that it leads. Both end when a read is
+ *       answered, or without a target when the new leader serves.
+ *   <li>With a target, a node reads up to 64 groups each second in turn. After it suspects a leader, it reads every
+ *       three milliseconds until it gets an answer.
+ *   <li>A rebuilt replica is measured from its first connection until it is in sync.
+ *   <li>An outage of the configuration store counts from three seconds on. Up to 16 groups are then read once a second,
+ *       also without a target. The result is the longest time in which no read was answered.
+ *   <li>The loss of a site has no recovery time, only the greatest possible loss.
+ * </ul>
+ *
+ * <p>Lost entries are those that the observing node had applied, and that the new leader's log lacks. Entries that a
+ * rehearsal misses are shown, but do not make the state {@code MISSED}, because an archive is always a little behind.
+ *
+ * <p>Each failover is a separate event, so callers may have waited longer if several followed each other. If the new
+ * leader is killed within half a second, another node records the failover, and some values are unknown.
+ *
  * @param target longest interruption that {@link Targets} allow; null if none is set
  * @param last when the failure was last survived and measured; if it was never measured, when it was last survived. A
  *     drill does not hide an earlier real failure that was {@link State#MISSED}, until that one is older than
  *     {@link Targets#maxAge}
  * @param group group that had the failure; if several groups had it within a minute, the one that took longest
- * @param recovery time from when the leader was noticed to be lost, or gave up the leadership, until the next one
- *     served; if the coordination store was unavailable, the longest time in which no read was answered
+ * @param recovery length of the interruption, as described above
  * @param lostEntries acknowledged entries of the log that were lost
  * @param drill whether it was caused to test the application
  */

@@ -141,6 +141,28 @@ abstract class NodeSettings {
      * {@code b1=host1:7101,b2=host2:7101,b3=host3:7101}. Set it on both sites. Each site has its own node ids and its
      * own configuration store, and both have the same {@link #cluster} name. See {@code docs/second-site.md}.
      *
+     * <p>Two sites have these rules and limits:
+     *
+     * <ul>
+     *   <li>The node id {@code other-site} is reserved.
+     *   <li>A new group begins only after the other site has answered that it does not have it. A first site that was
+     *       rebuilt with empty disks therefore copies, instead of serving an empty group.
+     *   <li>On a following site, {@code awaitInSync}, {@code /ready} and {@code /in-sync} succeed when the replica has
+     *       caught up, and fail while the link is down. Spring's readiness stays up once it was reached, so ask
+     *       {@code health/in-sync}.
+     *   <li>The other site confirms the age of the copy twice a second, so the age is up to 0.5 s above the real lag.
+     *   <li>A replica gets at most 4 MiB in a round trip. The link must carry the largest command to all replicas
+     *       within ten seconds. After a new connection over a long link, the copy lags for some seconds.
+     *   <li>Groups are never idle. Each costs about 150 small messages a second between two sites of three nodes.
+     *   <li>A {@code LogPosition} is valid only on the site that issued it. Sessions continue after a switch. A lock
+     *       that is held on the old site cannot be released there, and becomes free after ten seconds.
+     *   <li>A group can be switched 4,000 times, because each change of site takes a range of fencing tokens. 96 more
+     *       ranges are kept for take-overs. {@code --other-site-was-lost} skips 126 ranges for each year since 2026 the
+     *       first time, and at least ten each time.
+     *   <li>A node that cannot read the other site's format is blocked. While it is connected, it holds feature level 4
+     *       back.
+     * </ul>
+     *
      * @throws IllegalArgumentException if the text is not valid; the message names the part and the remedy
      */
     public HaNode.Builder otherSite(String value) {
@@ -425,8 +447,13 @@ abstract class NodeSettings {
 
     /**
      * Sets whether this node records the failovers of its groups for {@link HaNode#continuity}; default true. The
-     * cluster's nodes share one record in the configuration store, of at most 256 KiB. Use the same value on all nodes,
-     * because any of them may record an event.
+     * cluster's nodes share the records in the configuration store. Use the same value on all nodes, because any of
+     * them may record an event.
+     *
+     * <p>The record {@code failovers} has the proofs, and {@code continuity} has the incidents, switches and targets.
+     * The newest 96 KiB of each are kept, and the last real event and drill of each failure. A node writes half a
+     * second after an event. Otherwise it writes only its clock offset every ten minutes, and its profile once an hour.
+     * A configuration store that keeps no records has the same effect as false.
      */
     public HaNode.Builder recordFailovers(boolean value) {
         recordFailovers = value;

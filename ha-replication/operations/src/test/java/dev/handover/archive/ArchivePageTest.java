@@ -15,7 +15,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Java code of docs/archive.md compiles with the imports that it has. */
+/** The Java code of docs/operations/archive.md compiles with the imports that it has. */
 class ArchivePageTest {
     private static final Pattern CODE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
@@ -53,6 +53,28 @@ class ArchivePageTest {
             }
             """;
 
+    /** A restore by a program, for which the page refers to {@link Restore}. */
+    private static final String RESTORE =
+            """
+            import dev.handover.GroupId;
+            import dev.handover.archive.ArchiveKeys;
+            import dev.handover.archive.ArchiveStore;
+            import dev.handover.archive.ArchiveStores;
+            import dev.handover.archive.Restore;
+            import dev.handover.archive.RestorePlan;
+            import java.nio.file.Path;
+            import java.util.List;
+
+            try (ArchiveStore archive = ArchiveStores.open("file:/mnt/backup")) {
+                RestorePlan plan = Restore.from(archive, GroupId.of("orders"))
+                        .keys(ArchiveKeys.of("2026-12:BASE64")) // only if the archive is encrypted
+                        .plan(configurationStore, List.of());
+                System.out.println(plan.loss());
+                plan.warnings().forEach(System.out::println);
+                plan.carryOut(Path.of("/var/lib/orders"), progress -> System.out.println(progress.remaining()));
+            }
+            """;
+
     @TempDir
     Path directory;
 
@@ -62,13 +84,14 @@ class ArchivePageTest {
                 List.of("-proc:none", "-encoding", "UTF-8", "-Xlint:deprecation,unchecked,try", "-Werror"));
         arguments.addAll(List.of("-classpath", System.getProperty("java.class.path"), "-d", directory.toString()));
         arguments.add(written("Given", GIVEN));
-        Matcher code = CODE.matcher(ProjectFiles.page("archive.md"));
+        arguments.add(written("Restoring", classOf("Restoring", RESTORE)));
+        Matcher code = CODE.matcher(ProjectFiles.page("operations/archive.md"));
         int found = 0;
         while (code.find()) {
             String name = "Code" + ++found;
             arguments.add(written(name, classOf(name, code.group(1))));
         }
-        assertThat(found).isEqualTo(4);
+        assertThat(found).isEqualTo(3);
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
                 .isZero();
     }

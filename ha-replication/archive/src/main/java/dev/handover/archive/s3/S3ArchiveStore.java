@@ -31,6 +31,35 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  *
  * <p>The client needs the permissions {@code s3:ListBucket}, {@code s3:GetObject}, {@code s3:PutObject},
  * {@code s3:DeleteObject}, {@code s3:AbortMultipartUpload} and {@code s3:ListBucketMultipartUploads}.
+ *
+ * <p>Buckets with versions, object lock or default encryption need no setting. Their deleted objects are kept, and paid
+ * for, until a lifecycle rule removes noncurrent versions. Lifecycle rules have these effects:
+ *
+ * <ul>
+ *   <li>Ending incomplete uploads and removing noncurrent versions is recommended.
+ *   <li>Moving objects to a class that is read immediately is harmless: Standard-IA, One Zone-IA, Glacier Instant
+ *       Retrieval, or Intelligent-Tiering without its archive tiers. Nodes read each object about once a week, which
+ *       these classes charge for.
+ *   <li>Moving objects to Glacier Flexible Retrieval, Glacier Deep Archive or an archive tier of Intelligent-Tiering
+ *       delays a restore by hours. First restore all objects of the group from that class, with S3 Batch Operations or
+ *       {@code aws s3api restore-object}. Nodes continue to archive, but neither check nor merge such objects. If
+ *       objects are moved after less than two days, nodes also never delete old ones.
+ *   <li>Deleting objects before the retention has passed destroys the archive.
+ * </ul>
+ *
+ * <p>Other stores are selected with {@code ?endpoint=URL} in the location:
+ *
+ * <ul>
+ *   <li>For MinIO, Ceph and S3Proxy, the bucket is named in the path of each request. For Amazon, Alibaba OSS, Huawei
+ *       OBS and Tencent COS, it is named in the host. {@code path-style=true} or {@code false} overrides this.
+ *   <li>SeaweedFS sorts names differently. A list of all groups may lack one whose name continues that of another, such
+ *       as {@code orders-2} beside {@code orders}. Name it with {@code --group}.
+ *   <li>Cloudflare R2 ({@code https://ACCOUNT.r2.cloudflarestorage.com}) requires parts of equal size, which limits a
+ *       snapshot to 39 GiB.
+ *   <li>If a store does not answer {@code Expect: 100-continue}, each object above 1 MB waits for five seconds. Use a
+ *       client whose {@code S3Configuration} has {@code expectContinueEnabled(false)}.
+ *   <li>If a store cannot list unfinished uploads, let a lifecycle rule end them after 7 days.
+ * </ul>
  */
 public final class S3ArchiveStore implements ArchiveStore {
     /** Time-out for a request without an answer. It must be shorter than that of the whole call. */

@@ -27,6 +27,6 @@ class S3CredentialsTest {
 
             assertThat(S3Failures.reason(failure)).endsWith("Add software.amazon.awssdk:sts to the class path");
         }
-        assertThat(ProjectFiles.page("archive.md")).contains("<artifactId>sts</artifactId>");
+        assertThat(ProjectFiles.page("operations/archive.md")).contains("<artifactId>sts</artifactId>");
     }
 }

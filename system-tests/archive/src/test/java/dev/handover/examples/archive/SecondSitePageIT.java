@@ -22,7 +22,7 @@ class SecondSitePageIT {
     @Test
     void shouldLoseTheFirstSiteTakeOverSwitchBackAndRemoveIt() throws Exception {
         String script = Pattern.compile("(?s)```sh\n(.*?)```")
-                .matcher(ProjectFiles.page("second-site.md"))
+                .matcher(ProjectFiles.page("operations/second-site.md"))
                 .results()
                 .flatMap(block -> block.group(1).lines())
                 .map(line -> line.startsWith("$admin") || line.startsWith("redis-cli")
