@@ -111,8 +111,9 @@ public final class SharedMap<K, V> {
      * afterwards. {@code replace} and {@code compute} change the time only if they are given one, and {@link
      * #put(Object, Object)} ends it.
      *
-     * @param timeToLive above zero, in milliseconds. Monotonic clocks measure it; a wall clock measures only the time
-     *     during which no instance runs
+     * @param timeToLive above zero, in milliseconds. Monotonic clocks measure it. The exception is an instance that has
+     *     seen no recent write, and becomes the leader or cannot write: its wall clock decides how long it was down or
+     *     behind. This happens after a restart of all instances, and when a restarted one becomes the leader at once
      */
     public void put(K key, V value, Duration timeToLive) {
         calls.submit(setting(key, Condition.NONE, value, codec.millis(timeToLive)));

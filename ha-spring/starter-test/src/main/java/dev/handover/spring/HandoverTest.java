@@ -32,6 +32,14 @@ import java.lang.annotation.Target;
  * begins, all nodes are in sync and {@code app} leads. The application's properties are used, except those for the
  * locations of voters, ZooKeeper, the other nodes and the logs. Needs spring-test, and the dependency {@code
  * dev.handover:ha-spring-boot-starter-test}. With the test kit on the class path, the test can also pause nodes.
+ *
+ * <p>Tests with the same number of peers share the cluster. Peers have the group {@code shared} if the application or
+ * the test injects {@code SharedState}.
+ *
+ * <p>Without this annotation, a test with {@code handover.store=database}, {@code handover.voters=self} or an embedded
+ * ZooKeeper has its own cluster for each context, with a temporary directory and free ports. Directories and ports in
+ * {@code application.yaml} are then ignored; those that the test or a {@code HaNode} bean sets are used. The database
+ * is used only if the test itself sets {@code handover.cluster}.
  */
 @Documented
 @Inherited

@@ -39,6 +39,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p>A {@code Mono} can be retried. A {@code Flux} counts as one call and is not retried, and its time limit covers the
  * whole stream. A plain {@code Future} is polled, at most every 20 ms.
+ *
+ * <p>Properties match every spelling of the name: {@code handover.guards.stockservice} configures the guard
+ * {@code Stock_Service}. {@code GuardRegistry.find} also returns guards that only properties declare.
  */
 @Documented
 @Reflective // for native images: the advice reads the annotation and calls the method by reflection

@@ -46,6 +46,20 @@ import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 /**
  * Provides metrics, health and the actuator endpoint {@code handover}, for operators and load balancers. Each part is
  * active only if its library is on the class path.
+ *
+ * <p>{@code health/leader} is not part of {@code health}. It counts elections only if there is no state machine.
+ * {@code health/handover/voters} is UNKNOWN while most voters are missing. With {@code handover.election.path},
+ * {@code health/handoverElection} is OUT_OF_SERVICE when ZooKeeper has not named a leader for 15 s.
+ *
+ * <p>The endpoint accepts these actions as a POST with JSON: {@code transfer}; {@code pause} (with the target
+ * {@code 10m}, {@code 1h} or {@code 8h}) and {@code resume} of an election; and {@code switch}, {@code rehearse},
+ * {@code abort} and {@code approve} of a {@code BlueGreen} bean, which must be {@code @Lazy}. Because it accepts only
+ * JSON, it is safe to exclude it from CSRF protection with
+ * {@code csrf.ignoringRequestMatchers(EndpointRequest.toAnyEndpoint())}.
+ *
+ * <p>The steps of failovers, transfers and switches are events of their spans, and counters such as
+ * {@code handover.leadership.transfer.proposed}. An observation that is open when the context closes gets the outcome
+ * {@code closed}.
  */
 @AutoConfiguration(
         after = HandoverAutoConfiguration.class,

@@ -16,6 +16,9 @@ import org.springframework.beans.factory.annotation.Qualifier;
  * @HandoverDataSource
  * DataSource coordination() { ... }
  * }</pre>
+ *
+ * <p>With Hikari, the node creates a pool of its own with the same settings, and keeps two connections in it. With
+ * another pool, it keeps two of that pool's connections. The node stops before the pool closes.
  */
 @Documented
 @Qualifier

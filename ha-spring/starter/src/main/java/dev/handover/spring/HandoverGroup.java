@@ -23,6 +23,11 @@ import org.springframework.beans.factory.annotation.Qualifier;
  * <p>At an injection point, the annotation selects the log of that group. It can be omitted there if there is only one
  * group. The property {@code handover.groups.BEAN} overrides the annotation on a bean. All instances must use the same
  * name and never change it, because another name means another group, with an empty log.
+ *
+ * <p>The log's bean is named after the group: {@code order-book} becomes {@code orderBookLog}. A state machine bean
+ * with neither the annotation nor the property prevents the start, unless the application declares a
+ * {@code ReplicatedLog} bean itself. Commands and reads before the group is joined wait, at most for the command
+ * time-out.
  */
 @Documented
 @Qualifier

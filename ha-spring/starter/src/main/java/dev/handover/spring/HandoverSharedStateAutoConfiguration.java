@@ -33,6 +33,13 @@ import org.springframework.context.annotation.Lazy;
  *
  * <p>Its group, {@code shared}, is joined only if a bean needs it. That does not wait for other instances; the first
  * calls do, for up to a minute. In a test without any settings of Handover, the state is temporary.
+ *
+ * <p>A lazy bean or an {@code ObjectProvider} counts as a need. If the application only calls {@code getBean}, an
+ * instance has no copy before that call. The state works until the beans that use it are destroyed. Return the
+ * {@code Registration} of {@code onChange} from a {@code @Bean} method, so that it ends with the context.
+ *
+ * <p>The group counts for readiness, {@code health} and {@code health/in-sync}. It counts for {@code health/leader}
+ * only if there is no other group. It has no leadership events and no observations.
  */
 @AutoConfiguration(after = HandoverAutoConfiguration.class)
 @ConditionalOnSetting(value = "handover.enabled", whenNotSet = true)

@@ -22,6 +22,13 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 /**
  * Answers HTTP requests whose controller throws an exception of Handover. The answer has a status that says whether the
  * client may send the request again, and a {@link org.springframework.http.ProblemDetail}. Needs no node.
+ *
+ * <p>The problem detail has the field {@code retry}, which is {@code safe}, {@code may-apply-twice} or {@code never}.
+ * Its {@code detail} is a fixed text, because messages name nodes and addresses; only that of a
+ * {@code CommandRejectedException} is passed on. {@code FencedException}, {@code ReplicaClosedException} and
+ * {@code ReplicaFaultedException} cause a 503, because another instance can answer.
+ * {@code handover.web.problem-details=false} disables these answers; {@code spring.mvc.problemdetails.enabled} does not
+ * affect them.
  */
 @AutoConfiguration(
         beforeName = {

@@ -28,6 +28,10 @@ import org.springframework.cache.CacheManager;
  * <p>A value that cannot be read or stored is a miss, and is logged at most once a minute for each cache. A put that
  * fails removes the older value. If this instance has one and cannot remove it, the put throws. So do {@code evict},
  * {@code clear} and {@code putIfAbsent} if they fail. Null values are cached. Any thread.
+ *
+ * <p>Keys of classes with {@code equals} are compared by all fields that are not {@code transient}. Methods that return
+ * a future or a publisher do not wait for the put after a miss; other puts and evictions block. The bean of the starter
+ * respects {@code spring.cache.cache-names}.
  */
 public final class SharedCacheManager implements CacheManager {
     /** The size of a cache unless another one is configured: 32 MiB. */

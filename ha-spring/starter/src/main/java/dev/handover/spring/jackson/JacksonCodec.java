@@ -42,6 +42,10 @@ import tools.jackson.databind.json.JsonMapper;
  * <p>Maps are written in the order of their keys, so that equal results have equal bytes on every replica. Sets are
  * written in their own iteration order, so use sorted sets.
  *
+ * <p>With Spring Boot 3.5, the codec reads the annotations of {@code com.fasterxml.jackson.annotation}. It ignores
+ * those of {@code com.fasterxml.jackson.databind.annotation}, such as {@code @JsonNaming}, and logs a warning. If it
+ * refuses the result of a state machine, the caller gets an {@code UnreadableResultException}.
+ *
  * @param <T> the type of the values
  */
 public final class JacksonCodec<T> implements Codec<T> {

@@ -28,7 +28,9 @@ import org.springframework.session.SessionIdGenerator;
  *   <li>A save writes only what was set or removed, so concurrent requests keep each other's attributes. It is atomic,
  *       also with a new id, and never brings back a session that was deleted or has expired.
  *   <li>A save without a change waits for no disk. The last access is written in the background, after a twentieth of
- *       the timeout or a minute, whichever is less. An idle session ends up to twice that time late, and never early.
+ *       the timeout or a minute, whichever is less. An idle session ends up to twice that time late. It ends early
+ *       only if an instance dies before it has written an access. A save does wait if its session is past its
+ *       timeout, or if 10,000 accesses are not written yet.
  *   <li>An attribute that cannot be decoded counts as absent, and is logged.
  * </ul>
  *

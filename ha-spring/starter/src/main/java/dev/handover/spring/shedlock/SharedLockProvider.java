@@ -28,6 +28,8 @@ import org.slf4j.Logger;
  * </ul>
  *
  * <p>These locks are unrelated to those of {@link SharedState#lock} with the same names. Any thread may use a provider.
+ *
+ * <p>A locked job appears in the status and the metrics as the map {@code handover.jobs/NAME}.
  */
 public final class SharedLockProvider implements ExtensibleLockProvider {
     private static final Logger LOG = Loggers.of(SharedLockProvider.class);
