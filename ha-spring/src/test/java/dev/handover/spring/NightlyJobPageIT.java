@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The billing job of docs/spring.md, as it stands there, in two processes, of which the first is killed in the middle.
+ * The billing job of docs/guides/jobs.md, as it stands there, in two processes. The first is killed in the middle.
  */
 @Timeout(300)
 public class NightlyJobPageIT {

@@ -13,27 +13,46 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 
-/** The examples of docs/spring.md, as they stand there. */
+/** The manual's examples for Spring, as they stand there. */
 final class PageSource {
+    /** The pages with examples for Spring, in the order in which they are searched. */
+    private static final List<String> PAGES = List.of(
+            "start/spring-boot.md",
+            "guides/spring.md",
+            "guides/jobs.md",
+            "guides/rate-limits.md",
+            "guides/sessions-and-caches.md");
+
     private PageSource() {}
 
     /** Returns the text of the first block that begins with these words. */
     static String block(String language, String begin) throws IOException {
-        return block("spring.md", language, begin);
+        return find(pages(), language, begin);
     }
 
     /** Does the same for another page. */
     static String block(String page, String language, String begin) throws IOException {
+        return find(ProjectFiles.page(page), language, begin);
+    }
+
+    private static String pages() throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (String page : PAGES) {
+            text.append(ProjectFiles.page(page));
+        }
+        return text.toString();
+    }
+
+    private static String find(String text, String language, String begin) {
         Matcher block = Pattern.compile("```" + language + "\n(" + Pattern.quote(begin) + ".*?)```", Pattern.DOTALL)
-                .matcher(ProjectFiles.page(page));
+                .matcher(text);
         assertThat(block.find()).as("the example '%s' on the page", begin).isTrue();
         return block.group(1);
     }
 
     /** Returns the rest of each line that begins with these words. */
     static List<String> lines(String begin) throws IOException {
-        List<String> found = ProjectFiles.page("spring.md")
-                .lines()
+        List<String> found = pages().lines()
                 .filter(line -> line.startsWith(begin))
                 .map(line -> line.substring(begin.length()))
                 .toList();

@@ -32,7 +32,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.test.context.TestContextManager;
 import org.springframework.test.util.ReflectionTestUtils;
 
-/** The examples of docs/spring.md for shared state, locks and outboxes, in one application with a test's cluster. */
+/** The manual's Spring examples for shared state, locks and outboxes, in one application with a test's cluster. */
 @Timeout(120)
 @Tag(Tier.SYSTEM)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

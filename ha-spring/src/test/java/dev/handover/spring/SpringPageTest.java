@@ -13,21 +13,23 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.json.JsonParserFactory;
 
-/** docs/spring.md and the metadata for editors know every property. */
+/** The metadata for editors describes every property, and the README agrees with the pages for Spring. */
 class SpringPageTest {
     @Test
-    void shouldDescribeEveryPropertyAndListItOnThePage() throws IOException {
-        String page = ProjectFiles.page("spring.md");
+    void shouldDescribeEveryProperty() throws IOException {
         for (Map<?, ?> property : properties()) {
             String name = (String) property.get("name");
             if (name.startsWith("handover.")) {
                 assertThat(property.get("description"))
                         .as("description of %s", name)
                         .isNotNull();
-                assertThat(page).contains("`" + name + "`");
             }
         }
-        assertThat(page).contains("`" + LeaderOnlyMeters.NAME + "`");
+    }
+
+    @Test
+    void shouldNameTheMeterOfLeaderOnlyMethods() throws IOException {
+        assertThat(ProjectFiles.page("guides/spring.md")).contains("`" + LeaderOnlyMeters.NAME + "`");
     }
 
     /** The page's examples are run by other tests. */

@@ -31,7 +31,7 @@ import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.context.TestContextManager;
 
-/** The examples of docs/spring.md for voters and for tests. Only addresses and directories are replaced. */
+/** The manual's Spring examples for voters and for tests. Only addresses and directories are replaced. */
 @Timeout(300)
 class StartPageIT {
     private static final Duration START = Duration.ofSeconds(120);

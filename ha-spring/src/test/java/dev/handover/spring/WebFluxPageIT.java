@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.context.TestContextManager;
 
-/** The example of docs/spring.md for WebFlux, on a server with one event loop. */
+/** The example of docs/guides/spring.md for WebFlux, on a server with one event loop. */
 @Timeout(120)
 class WebFluxPageIT {
     private static final String SURROUNDINGS =

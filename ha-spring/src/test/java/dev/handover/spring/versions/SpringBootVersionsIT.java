@@ -103,7 +103,7 @@ class SpringBootVersionsIT {
 
     private static String jsonOfThePage() throws IOException {
         Matcher block = Pattern.compile("```xml\n(<dependency>\\s*<groupId>tools\\.jackson.*?)```", Pattern.DOTALL)
-                .matcher(ProjectFiles.page("spring.md"));
+                .matcher(ProjectFiles.page("guides/spring.md"));
         assertThat(block.find()).as("the dependencies for JSON on the page").isTrue();
         return block.group(1);
     }
