@@ -27,7 +27,7 @@ public record Clue(Cause cause, NodeId node, Instant at, NodeId about, String ev
         DEPLOYMENT("deployment", "deployment"),
         /** No messages arrived from a node, or the connection to it broke. */
         CONNECTION("connection", "lost connection"),
-        /** The coordination store did not answer, or returned an older state. */
+        /** The configuration store did not answer, or returned an older state. */
         STORE("store", "configuration store"),
         /** A service that the application calls did not answer correctly. */
         SERVICE("service", "called service");

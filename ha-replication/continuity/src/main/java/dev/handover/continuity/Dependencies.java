@@ -40,9 +40,9 @@ import org.slf4j.Logger;
  * System.out.println(dependencies.toMermaid());
  * }</pre>
  *
- * <p>The logs of a node and its coordination store are there by themselves. The last arguments of each {@code add} name
- * what stops working, each in 1 to 200 characters; other lengths cause an {@link IllegalArgumentException}. Closing the
- * registration removes what was added. Dependencies of the same kind and name are shown as one. See
+ * <p>The logs of a node and its configuration store are added automatically. The last arguments of each {@code add}
+ * name what stops working, each in 1 to 200 characters; other lengths cause an {@link IllegalArgumentException}.
+ * Closing the registration removes what was added. Dependencies of the same kind and name are shown as one. See
  * {@code docs/dependencies.md}.
  *
  * <p>Any thread may call the methods, and none blocks. There is no thread: asking for the state starts the probes that
@@ -76,7 +76,7 @@ public final class Dependencies {
         return new Dependencies(checked("name", instance), new BreakerMonitor((guard, isOpen) -> {}));
     }
 
-    /** Sets where the node's logs and its coordination store are found. */
+    /** Sets where the node's logs and its configuration store are found. */
     void ofNode(Supplier<List<Dependency>> supplier) {
         ofNode = supplier;
     }

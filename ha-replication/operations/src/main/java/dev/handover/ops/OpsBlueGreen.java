@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A blue-green service for operators, with the actions that are possible now: {@code switch} and {@code rehearse}
- * without an open switch; {@code abort}, and {@code approve} if the plan requires it, during a switch that can still be
- * rolled back.
+ * (a dry run) without an open switch; {@code abort}, and {@code approve} if the plan requires it, during a switch that
+ * can still be rolled back.
  */
 record OpsBlueGreen(BlueGreen service, Function<String, SwitchPlan> plans) implements OpsService {
     @Override

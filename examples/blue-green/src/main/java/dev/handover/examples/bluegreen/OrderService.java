@@ -146,7 +146,7 @@ final class OrderService implements AutoCloseable, BlueGreenHooks {
     }
 
     /**
-     * Warms the instance up before it may become live. It sends rehearsal orders through HTTP and the log until the JIT
+     * Warms the instance up before it may become live. It sends warm-up orders through HTTP and the log until the JIT
      * compiler has optimised that path. Only a few are sent at a time, because the live version needs the processor,
      * too.
      */
@@ -178,7 +178,7 @@ final class OrderService implements AutoCloseable, BlueGreenHooks {
         }
     }
 
-    /** Sends rehearsal orders, which are not stored. The instance accepts them whichever colour is live. */
+    /** Sends warm-up orders, which are not stored. The instance accepts them whichever colour is live. */
     private CompletableFuture<?>[] rehearse(String address, int round, int count) {
         return IntStream.range(0, count)
                 .mapToObj(i -> client.sendAsync(
@@ -186,7 +186,7 @@ final class OrderService implements AutoCloseable, BlueGreenHooks {
                                 HttpResponse.BodyHandlers.ofString())
                         .thenAccept(response -> {
                             if (response.statusCode() != 200) {
-                                throw new IllegalStateException("a rehearsal was answered with " + response.statusCode()
+                                throw new IllegalStateException("the warm-up was answered with " + response.statusCode()
                                         + " " + response.body());
                             }
                         }))

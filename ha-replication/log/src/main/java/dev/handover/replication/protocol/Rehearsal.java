@@ -64,7 +64,7 @@ public final class Rehearsal {
     }
 
     /**
-     * Changes settings that would keep the rehearsal from ending. A learner never leads, and two replicas must be
+     * Changes settings that would keep the warm-up from ending. A learner never leads, and two replicas must be
      * enough after one has died.
      */
     private static ProtocolOptions playable(ProtocolOptions options) {
@@ -76,12 +76,12 @@ public final class Rehearsal {
     }
 
     /**
-     * Runs the rehearsal: a group starts, commits, has its leadership transferred, loses its leader, and commits under
+     * Runs the warm-up: a group starts, commits, has its leadership transferred, loses its leader, and commits under
      * the next one.
      *
      * @param options settings of the cores; a learner takes part as if it were none, and two copies are enough
      * @return number of commands that the last leader has applied, including those of the first one
-     * @throws IllegalStateException if the rehearsal does not reach its end, which would be a defect
+     * @throws IllegalStateException if the warm-up does not reach its end, which would be a defect
      */
     public static long takeOver(ProtocolOptions options) {
         return takeOver(options, 0);
@@ -151,7 +151,7 @@ public final class Rehearsal {
             }
             tick();
         }
-        throw new IllegalStateException("the rehearsal found no leader within " + MOST_STEPS + " steps");
+        throw new IllegalStateException("the warm-up found no leader within " + MOST_STEPS + " steps");
     }
 
     private void propose(Player leader) {
@@ -164,7 +164,7 @@ public final class Rehearsal {
         give(leader, new Event.Read(List.of(++ids)));
         while (leader.applied < goal || reads < answered) {
             if (steps >= MOST_STEPS) {
-                throw new IllegalStateException("the rehearsal did not commit within " + MOST_STEPS + " steps");
+                throw new IllegalStateException("the warm-up did not commit within " + MOST_STEPS + " steps");
             }
             tick();
             settle();
@@ -229,7 +229,7 @@ public final class Rehearsal {
         } else if (effect instanceof Effect.RecordBoot boot) {
             give(player, new Event.BootRecorded(boot.bootCounter() - 1));
         } else if (effect instanceof Effect.Faulted faulted) {
-            throw new IllegalStateException("the rehearsal has faulted: " + faulted.reason());
+            throw new IllegalStateException("the warm-up has faulted: " + faulted.reason());
         }
     }
 

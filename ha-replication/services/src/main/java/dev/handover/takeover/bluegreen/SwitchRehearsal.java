@@ -49,7 +49,7 @@ final class SwitchRehearsal {
                 play(false);
                 play(true);
             } catch (RuntimeException e) {
-                LOG.error("the rehearsal of a switch failed; the first real one will be slower", e);
+                LOG.error("the warm-up for a switch failed; the first real one will be slower", e);
             }
         }
     }
@@ -69,7 +69,7 @@ final class SwitchRehearsal {
         for (Switching open = record.open(); open != null; open = record.open()) {
             steps.add(open.step());
             if (steps.size() > MOST_STEPS) {
-                throw new IllegalStateException("the rehearsal of a switch does not end: " + steps);
+                throw new IllegalStateException("the warm-up for a switch does not end: " + steps);
             }
             if (back && open.step() == SwitchStep.BAKE) {
                 store(SwitchCore.abort("rehearsal", record, "rehearsed", evidence(Task.done())));
@@ -96,7 +96,7 @@ final class SwitchRehearsal {
         Decision decision = core.decide(record, evidence(Task.done()));
         SwitchRecord next = decision.record();
         if (next == null) {
-            throw new IllegalStateException("the rehearsal of a switch waits in " + steps + ": " + decision.waitsFor());
+            throw new IllegalStateException("the warm-up for a switch waits in " + steps + ": " + decision.waitsFor());
         }
         store(next);
     }

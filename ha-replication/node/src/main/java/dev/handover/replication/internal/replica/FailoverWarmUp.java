@@ -33,8 +33,8 @@ import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 
 /**
- * The thread that rehearses failovers after the first node of a process has started. It repeats them with pauses,
- * because nothing waits for it. Later nodes of the process find the code compiled.
+ * The thread that warms up the code of a failover after the first node of a process has started. It pauses between
+ * rounds, because nothing waits for it. Later nodes of the process find the code compiled.
  */
 public final class FailoverWarmUp {
     private static final Logger LOG = Loggers.of(FailoverWarmUp.class);
@@ -98,7 +98,7 @@ public final class FailoverWarmUp {
         thread.start();
     }
 
-    /** Returns how many failovers were rehearsed. */
+    /** Returns how many rounds of the warm-up have run. */
     int rounds() {
         return rounds;
     }
@@ -114,7 +114,7 @@ public final class FailoverWarmUp {
                 environment.park(PAUSE_NANOS);
             }
         } catch (RuntimeException e) {
-            LOG.error("{}: the rehearsal of take-overs failed; the first real one will be slower", thread.name(), e);
+            LOG.error("{}: the warm-up for failovers failed; the first real one will be slower", thread.name(), e);
         }
     }
 
