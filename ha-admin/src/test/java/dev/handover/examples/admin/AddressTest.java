@@ -95,7 +95,7 @@ class AddressTest {
 
     /** Returns the lines of the manual's example that begins with this text. */
     private static List<String> example(String first) throws IOException {
-        String page = ProjectFiles.page("monitoring.md");
+        String page = ProjectFiles.page("operations/monitor.md");
         return page.substring(page.indexOf("    " + first))
                 .lines()
                 .takeWhile(line -> !line.isEmpty())
@@ -145,15 +145,15 @@ class AddressTest {
         HaNode a = join(TestNodes.voter("a", voters, directory.resolve("a")));
         join(node("b").voters(voters));
         Map<String, String> variables = Map.of("HA_ADMIN_ADDRESS", address(a));
-        String members = "membership-and-upgrades.md";
+        String members = "operations/upgrades.md";
 
         for (String[] command : List.of(
                 ofPage(members, "transfer --group"),
                 ofPage(members, "drain b"),
-                ofPage("continuity.md", "drills stop --note"),
-                ofPage("continuity.md", "drills allow"),
-                ofPage("continuity.md", "proofs"),
-                ofPage("evidence.md", "evidence export"))) {
+                ofPage("operations/proof.md", "drills stop --note"),
+                ofPage("operations/proof.md", "drills allow"),
+                ofPage("operations/proof.md", "proofs"),
+                ofPage("operations/proof.md", "evidence export"))) {
             succeeded(Ran.with(variables, "", command));
         }
         assertThat(Ran.with(variables, "", ofPage(members, "member remove --group"))

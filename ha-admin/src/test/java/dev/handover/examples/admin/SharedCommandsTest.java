@@ -92,7 +92,7 @@ class SharedCommandsTest {
             new Thread(waiting).start();
             Await.until("b waits", () -> shared.status().locks().get(0).waiting() == 1);
 
-            List<String> answers = ProjectFiles.page("reading-data.md")
+            List<String> answers = ProjectFiles.page("operations/monitor.md")
                     .lines()
                     .filter(line -> line.matches(" +ha-admin (map|counter|lock) .*"))
                     .map(line -> out(line.substring("    ha-admin ".length()).split(" ", -1))

@@ -19,7 +19,7 @@ class OperationsPageTest {
 
     @Test
     void shouldNameEveryEvent() throws IOException {
-        String page = Files.readString(ROOT.resolve("docs/monitoring.md"));
+        String page = ProjectFiles.page("operations/monitor.md");
         for (Class<?> event : HaEvent.class.getPermittedSubclasses()) {
             assertThat(page).contains("| `" + event.getSimpleName() + "` |");
         }
@@ -40,7 +40,7 @@ class OperationsPageTest {
             found++;
             String text = fault.group(1) + fault.group(2);
             assertThat(keys)
-                    .as("docs/recovery.md has no row for the fault \"%s\"", fault.group(1))
+                    .as("the runbook has no row for the fault \"%s\"", fault.group(1))
                     .anySatisfy(key -> assertThat(text).contains(key));
         }
         assertThat(found).isGreaterThan(5);
@@ -48,18 +48,31 @@ class OperationsPageTest {
 
     @Test
     void shouldQuoteOnlyMessagesThatExist() throws IOException {
-        String all = (sources("ha-replication") + sources("ha-netty") + sources("ha-core"))
+        String all = (sources("ha-replication") + sources("ha-netty") + sources("ha-core") + sources("ha-election"))
                 .replaceAll("\"\\s*\\+\\s*\"", "");
         assertThat(keysOfThePage()).allSatisfy(key -> assertThat(all).contains(key));
     }
 
+    @Test
+    void shouldLeadFromEveryAlertToItsRemedy() throws IOException {
+        String page = ProjectFiles.page("operations/runbook.md");
+        List<String> alerts = Pattern.compile("- alert: (Handover\\w+)")
+                .matcher(ProjectFiles.page("prometheus/handover-rules.yml"))
+                .results()
+                .map(alert -> "`" + alert.group(1) + "`")
+                .toList();
+        assertThat(alerts).isNotEmpty();
+        assertThat(page.substring(0, page.indexOf("\n## "))).contains(alerts);
+    }
+
     private static List<String> keysOfThePage() throws IOException {
-        String page = Files.readString(ROOT.resolve("docs/recovery.md"));
-        String table = page.substring(page.indexOf("\n## Messages"), page.indexOf("\n## Replace a disk"));
-        Matcher row = Pattern.compile("(?m)^\\| `([^`]*)` \\|").matcher(table);
+        String page = ProjectFiles.page("operations/runbook.md");
+        int start = page.indexOf("\n## Messages");
+        String table = page.substring(start, page.indexOf("\n## ", start + 1));
+        Matcher row = Pattern.compile("(?m)^\\| `([^|]*)` \\|").matcher(table);
         List<String> keys = new ArrayList<>();
         while (row.find()) {
-            keys.add(row.group(1));
+            keys.addAll(List.of(row.group(1).split("`, `", -1)));
         }
         assertThat(keys).isNotEmpty();
         return keys;

@@ -48,6 +48,12 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
+ * <p>Each node has series for at most 50 maps and 50 locks of a group. Free places go to the largest maps, and to the
+ * oldest locks that this node has owned for at least a second. A name keeps its series until the map has been empty, or
+ * the node has not owned the lock, for ten minutes. A sample looks at no more than 1,000 names of each kind, and a
+ * series whose name is not among them is NaN. Totals are always exact. In tags, control characters are escaped, and
+ * names are cut after 100 characters. A changed name ends with {@code ~} and a checksum.
+ *
  * <p>Any thread. Nothing is measured on the path of a command. Gauges read the status when the registry asks for them,
  * shared state is sampled once a second, and everything else is counted on the node's event thread.
  */

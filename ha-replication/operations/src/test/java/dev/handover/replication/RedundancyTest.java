@@ -259,7 +259,7 @@ class RedundancyTest {
     /** Those of partitions are no node's, but of {@code PartitionMetrics}; this node has no archive. */
     private static Set<String> documented() throws IOException {
         return Pattern.compile("(?m)^\\| `(handover\\.[^`]*)`")
-                .matcher(ProjectFiles.page("monitoring.md"))
+                .matcher(ProjectFiles.page("reference/metrics.md"))
                 .results()
                 .map(row -> row.group(1))
                 .filter(name -> Stream.of("partitions.", "archive.", "voters", "shared.", "outbox.", "budget.", "site.")
