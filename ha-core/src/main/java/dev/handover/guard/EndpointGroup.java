@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * one in twenty calls, after an initial ten.
  *
  * <p>May be used by any number of threads, and has none of its own. Close a group that has a probe.
+ *
+ * <p>When all endpoints fail, each still gets up to two calls or probes per second, despite its breaker and its
+ * ejection. Once one answers, the others are probed immediately. A breaker that was forced open stays open.
  */
 public final class EndpointGroup<T> implements AutoCloseable {
     /** The state that all views of a group share. */

@@ -10,8 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Provides meters for a group's endpoints, in addition to those of their guards. docs/guards.md lists them. Closing it
- * removes them.
+ * Provides meters for a group's endpoints, in addition to those of their guards. Closing it removes them. They have the
+ * tags {@code group} and {@code endpoint}:
+ *
+ * <ul>
+ *   <li>{@code handover.endpoint.ejected}: 1 while the endpoint is ejected
+ *   <li>{@code handover.endpoint.under.way}: calls in progress
+ *   <li>{@code handover.endpoint.ejections}: number of ejections
+ * </ul>
  */
 public final class EndpointMetrics implements MeterBinder, AutoCloseable {
     private final EndpointGroup<?> group;

@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Calls run on the caller's thread, on the given executor, or where their stage completes. Time-outs and further
  * attempts of stages begin on threads that all guards share and that end when they are idle. May be used by any number
  * of threads.
+ *
+ * <p>Time limits hold even if the application blocks the JDK's common pool. An answer of {@code HttpClient.sendAsync}
+ * passes through that pool, and is late then.
  */
 public final class Guard {
     private final Layers layers;

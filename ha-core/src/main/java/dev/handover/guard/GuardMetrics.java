@@ -13,9 +13,21 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Provides Resilience4j's own meters for all guards in a registry, including those that are registered later.
- * docs/guards.md lists them. Needs {@code micrometer-core} and {@code resilience4j-micrometer}, both optional
- * dependencies of ha-core. Closing it removes the meters from every registry that they were bound to.
+ * Provides Resilience4j's own meters for all guards in a registry, including those that are registered later. Needs
+ * {@code micrometer-core} and {@code resilience4j-micrometer}, both optional dependencies of ha-core. Closing it
+ * removes the meters from every registry that they were bound to.
+ *
+ * <p>The meters have the tag {@code name}, which is {@code NAME.control} for a guard's reserve:
+ *
+ * <ul>
+ *   <li>{@code resilience4j.circuitbreaker.state}: 1 for the current state
+ *   <li>{@code resilience4j.circuitbreaker.calls}, {@code .not.permitted.calls}, {@code .failure.rate} and {@code
+ *       .slow.call.rate}: calls and refusals of the breaker
+ *   <li>{@code resilience4j.bulkhead.max.allowed.concurrent.calls} and {@code .available.concurrent.calls}: the current
+ *       limit and its free permits
+ *   <li>{@code resilience4j.timelimiter.calls}: time-outs
+ *   <li>{@code resilience4j.retry.calls}: calls with and without retries
+ * </ul>
  */
 public final class GuardMetrics implements MeterBinder, AutoCloseable {
     private static final String PREFIX = "resilience4j.";

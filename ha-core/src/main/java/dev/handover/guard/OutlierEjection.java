@@ -6,6 +6,11 @@ import java.time.Duration;
  * Says when an endpoint is ejected for a while, after Envoy's outlier detection (envoyproxy.io, "Outlier detection"):
  * it fails several times in a row, too many of its calls fail, or it is much slower than the others.
  *
+ * <p>An endpoint is slow only if it has answered {@code minCalls} calls since its last ejection. It must also have a
+ * larger share of slow answers than the others in at least three rounds of calls, which chance would explain in fewer
+ * than one in a million cases. This takes five to seven slow answers in a row if requests cost about the same, and
+ * about twenty if their cost varies widely.
+ *
  * @param consecutiveErrors number of failures in a row; default 5. With 1, a single lost packet ejects an endpoint
  * @param errorRate share of failed calls in a window, above 0 to 1; default 0.5
  * @param minCalls number of calls before a rate or a latency is judged; default 20

@@ -44,6 +44,10 @@ import java.util.List;
  * <p>{@code docs/outbox.md} shows how receivers recognize a message that comes again, and what happens to one that
  * cannot be delivered. An outbox belongs to one state machine. {@link #add} is for {@code apply}; the other methods may
  * be called from any thread.
+ *
+ * <p>Until the first message is added, the log and the snapshots are the same as without an outbox. Afterwards, do not
+ * run a release of Handover that has no outboxes. Such a node ignores the records of deliveries, delivers nothing while
+ * it leads, and cannot catch up from a snapshot with an outbox. Nodes that know of messages refuse its snapshots.
  */
 public final class Outbox {
     /**
@@ -126,6 +130,11 @@ public final class Outbox {
     /**
      * Has the messages delivered while this instance leads. Call it once on every instance, before or after it joins
      * the group.
+     *
+     * <p>The leader confirms its leadership before each call. A call has up to 256 messages and 1 MiB, or one larger
+     * message. The number starts at one, doubles after a call of less than 20 ms, and is halved after a call of more
+     * than 100 ms. An interrupted call counts as failed, even if it returns. Each failure is logged as a warning with
+     * the message's id.
      *
      * @return ends the delivery here when it is closed. A call in progress is interrupted, and awaited for up to ten
      *     seconds

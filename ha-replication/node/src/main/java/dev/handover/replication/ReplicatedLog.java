@@ -30,6 +30,20 @@ import java.util.function.Supplier;
  * with an {@link IllegalStateException}: use {@code thenCompose}, or {@code thenApplyAsync} with an executor of your
  * own. A stage that blocks for a second is logged with its stack. While it blocks, other threads of the node complete
  * futures, so that time-outs are kept. {@code docs/state-machines.md} has the rules for each kind of callback.
+ *
+ * <p>Further rules for callbacks:
+ *
+ * <ul>
+ *   <li>A command continues even if waiting for its future was refused.
+ *   <li>Other blocking, such as a lock or {@code CompletableFuture.allOf(...).join()}, cannot be refused. Time-outs are
+ *       kept unless callbacks also block the 32 spare threads that complete futures.
+ *   <li>Listeners of the status, of events, of {@code BlueGreen} and of {@code Partitions} share the node's event
+ *       thread. Events are dropped while 8,192 are waiting.
+ *   <li>Closing the node waits a few seconds for a callback, then interrupts it. It does not wait for a callback that
+ *       has called {@code System.exit}, so a shutdown hook can close the node.
+ *   <li>If a thread of the node ends with an unexpected error, such as an {@code OutOfMemoryError}, all groups of the
+ *       node stop with a fault that names the thread. If logging fails too, the cause goes to standard error.
+ * </ul>
  */
 public interface ReplicatedLog extends AutoCloseable {
     /** Returns the group. */
@@ -67,6 +81,8 @@ public interface ReplicatedLog extends AutoCloseable {
      * arrive on that thread, and commands that are submitted in one turn of the loop are sent together. With many small
      * commands, this uses 10 to 20 % less processor time than {@link #submit(ByteBuffer, CommandCallback)}. Call it
      * once for each event loop and keep the result, which need not be closed.
+     *
+     * <p>If the executor refuses a task, the answers arrive on a thread of the node.
      *
      * @param eventLoop runs its tasks one after another, on the thread that submits
      */

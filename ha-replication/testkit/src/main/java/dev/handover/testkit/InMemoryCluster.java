@@ -141,6 +141,19 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
      * <p>They wait through the cluster or its nodes: with {@link #sleep}, {@link #await}, the blocking methods of a
      * node, and {@code get} or {@code join} of its futures and their stages. {@code Thread.sleep}, latches, queues and
      * {@code CompletableFuture.allOf} stop the whole cluster while they wait.
+     *
+     * <p>After ten seconds of such a wait, the test fails with the stack. If the test's own thread waits, only the log
+     * shows it. Further rules:
+     *
+     * <ul>
+     *   <li>{@code orTimeout} uses real time.
+     *   <li>Do not wait while holding a monitor that another thread needs.
+     *   <li>A failed assertion in a task, a leader's job, an outbox's sender or a listener fails the test.
+     *   <li>The futures of a killed node never complete. Those of other nodes outlast a failover, because commands have
+     *       20 s. To test unknown outcomes, shorten {@code commandTimeout} in the settings.
+     *   <li>A run repeats only if the application takes times from commands or {@code ReplicatedLog.timeMillis}, and
+     *       seeds its random numbers. Another release of Handover gives another run.
+     * </ul>
      */
     public static <M extends StateMachine> InMemoryCluster<M> simulate(long seed, int nodes, Supplier<M> machines) {
         return simulate(seed, nodes, machines, builder -> {});

@@ -52,6 +52,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Methods may be called from any thread, and none blocks but {@link #close}. Futures complete on a thread of this
  * instance, which must not be blocked.
+ *
+ * <p>A roll-back needs an instance of the old colour that is in sync in every group. Without one, {@code abort} is
+ * refused, and a switch that would roll back waits until the time-out and is then committed with the reason. If the
+ * last old instance is lost during a roll-back, the new colour becomes live again. If a roll-back times out, leaders
+ * continue to return afterwards.
+ *
+ * <p>Priorities and zones decide only among instances of the live colour. Every instance holds the feature level of the
+ * log from its start until no uncommitted switch is open, unless both colours support all levels.
  */
 public final class BlueGreen implements AutoCloseable {
     private static final Duration CLOSE = Duration.ofSeconds(2);

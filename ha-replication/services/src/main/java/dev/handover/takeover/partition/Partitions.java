@@ -381,8 +381,8 @@ public final class Partitions implements AutoCloseable {
         }
 
         /**
-         * Checks the settings, joins every partition and begins to take part. Blocks while logs are opened, and up to
-         * fifteen seconds for the configuration store.
+         * Checks the settings, joins every partition and begins to take part. Blocks while logs are opened, and for
+         * about a minute if the configuration store does not answer.
          *
          * @throws IllegalArgumentException if a setting is invalid; the message names the value and the remedy
          * @throws IllegalStateException if the partitions exist with another number, or the node has already joined one
