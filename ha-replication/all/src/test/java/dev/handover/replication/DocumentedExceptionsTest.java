@@ -82,7 +82,7 @@ class DocumentedExceptionsTest {
     }
 
     private static List<String> rows() throws IOException {
-        return Files.readAllLines(ROOT.resolve("docs/commands-and-reads.md")).stream()
+        return Files.readAllLines(ROOT.resolve("docs/guides/commands-and-reads.md")).stream()
                 .filter(line -> ROW_OF_ANY.matcher(line).matches())
                 .toList();
     }

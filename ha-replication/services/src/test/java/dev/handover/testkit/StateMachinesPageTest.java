@@ -28,11 +28,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Java code of docs/state-machines.md compiles and runs, and its tests pass. */
+/** The Java code of docs/guides/state-machines.md and the examples that it links to compile, and their tests pass. */
 @Timeout(300)
 class StateMachinesPageTest {
     private static final Pattern CODE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
     private static final Pattern TYPE = Pattern.compile("^(?:public )?(?:final )?class (\\w+)", Pattern.MULTILINE);
+    private static final Path EXAMPLES =
+            ProjectFiles.ROOT.resolve("ha-replication/services/src/test/resources/state-machines");
 
     @TempDir
     Path directory;
@@ -44,12 +46,15 @@ class StateMachinesPageTest {
         String classPath = directory + File.pathSeparator + System.getProperty("java.class.path");
         arguments.addAll(List.of("-proc:none", "-encoding", "UTF-8", "-Xlint:deprecation,unchecked,try", "-Werror"));
         arguments.addAll(List.of("-classpath", classPath, "-d", directory.toString()));
-        Matcher code = CODE.matcher(ProjectFiles.page("state-machines.md"));
+        Matcher code = CODE.matcher(ProjectFiles.page("guides/state-machines.md"));
         while (code.find()) {
             Matcher type = TYPE.matcher(code.group(1));
             assertThat(type.find()).as("a class in " + code.group(1)).isTrue();
             arguments.add(Files.writeString(directory.resolve(type.group(1) + ".java"), code.group(1))
                     .toString());
+        }
+        try (Stream<Path> examples = Files.list(EXAMPLES)) {
+            examples.map(Path::toString).forEach(arguments::add);
         }
         int compiled = ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new));
         assertThat(compiled).isZero();
@@ -83,7 +88,8 @@ class StateMachinesPageTest {
                 .inThisJvmOnly()
                 .run(Stream.of("tea", "cup", "tea").map(String::getBytes).toList());
         int passed = 0;
-        for (Class<?> tests : List.of(Class.forName("OrderBookTest"), Class.forName("FailoverTest"))) {
+        for (String name : List.of("OrderBookTest", "UpgradeTest", "FailoverTest", "LockTest")) {
+            Class<?> tests = Class.forName(name);
             for (Method method : tests.getDeclaredMethods()) {
                 if (method.isAnnotationPresent(Test.class)) {
                     call(made(tests.getDeclaredConstructor()), method);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The program of docs/outbox.md does what the page says. */
+/** The program of docs/guides/outbox.md does what the page says. */
 @Timeout(300)
 class OutboxPageIT {
     private static final Pattern CODE = Pattern.compile("```java\\n(.*?public class (\\w+) .*?)```", Pattern.DOTALL);
@@ -51,7 +51,7 @@ class OutboxPageIT {
     private void compile() throws Exception {
         List<String> arguments = new ArrayList<>(
                 List.of("-proc:none", "-encoding", "UTF-8", "-d", directory.toString(), "-classpath", CLASS_PATH));
-        Matcher code = CODE.matcher(ProjectFiles.page("outbox.md"));
+        Matcher code = CODE.matcher(ProjectFiles.page("guides/outbox.md"));
         while (code.find()) {
             arguments.add(Files.writeString(directory.resolve(code.group(2) + ".java"), code.group(1))
                     .toString());
