@@ -215,8 +215,8 @@ public final class BlueGreen implements AutoCloseable {
     /**
      * Begins a switch, on any instance, and completes when it has ended.
      *
-     * @return the result: committed, rolled back, aborted, or rehearsed. It may take as long as the plan allows. Fails
-     *     with a {@link dev.handover.SwitchRefusedException} if the switch is not begun; with an
+     * @return the result: committed, rolled back, aborted, or the end of a dry run. It may take as long as the plan
+     *     allows. Fails with a {@link dev.handover.SwitchRefusedException} if the switch is not begun; with an
      *     {@link OutcomeUnknownException} if the configuration store does not answer, or no instance is left to
      *     continue the switch; and with a {@link ReplicaClosedException} if this instance is closed, in which case the
      *     switch continues without it
