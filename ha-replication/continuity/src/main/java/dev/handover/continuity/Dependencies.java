@@ -43,7 +43,7 @@ import org.slf4j.Logger;
  * <p>The logs of a node and its configuration store are added automatically. The last arguments of each {@code add}
  * name what stops working, each in 1 to 200 characters; other lengths cause an {@link IllegalArgumentException}.
  * Closing the registration removes what was added. Dependencies of the same kind and name are shown as one. See
- * {@code docs/dependencies.md}.
+ * {@code docs/operations/prevention.md}. The operations page shows up to 20 logs and 200 others.
  *
  * <p>Any thread may call the methods, and none blocks. There is no thread: asking for the state starts the probes that
  * are due, and a later call has their results. {@code OpsModel} and Spring Boot ask once a second.
@@ -229,7 +229,11 @@ public final class Dependencies {
         return one.kind() + " '" + one.name() + "'";
     }
 
-    /** Returns the {@link #list} as a JSON object in ASCII. Characters that are special in HTML are escaped. */
+    /**
+     * Returns the {@link #list} as a JSON object in ASCII. Characters that are special in HTML are escaped. Each
+     * element of {@code dependencies} has {@code kind}, {@code name}, {@code critical}, {@code state}, {@code detail}
+     * and {@code stops}.
+     */
     public String toJson() {
         return DependencyText.json(instance, list());
     }
@@ -237,6 +241,8 @@ public final class Dependencies {
     /**
      * Returns the {@link #list} as a flowchart for <a href="https://mermaid.js.org">Mermaid</a>, in ASCII. Beyond
      * Mermaid's 500 edges or 50,000 characters, it has the dependencies in the worst state, and counts the others.
+     *
+     * <p>An arrow leads from a function to what it needs, and a thick one from the instance to what is critical.
      */
     public String toMermaid() {
         return DependencyText.mermaid(instance, list());

@@ -19,17 +19,34 @@ public record Dependency(Kind kind, String name, boolean critical, State state, 
 
     /** The kinds of dependencies. Later releases may add constants. */
     public enum Kind {
-        /** A service behind a guard. */
+        /**
+         * A service behind a guard. It is down while its circuit breaker is open, and degraded if half of the recent
+         * calls failed.
+         */
         GUARD,
-        /** A service with several endpoints. */
+        /**
+         * A service with several endpoints. It is down if all are ejected or have an open breaker, and degraded if some
+         * are.
+         */
         ENDPOINT_GROUP,
-        /** A database behind a fence, by the name of the fence's resource. */
+        /**
+         * A database behind a fence, by the name of the fence's resource. All instances check it, and transactions of
+         * the fence count as checks. A pool that has no free connection for 5 s counts as down, unless such a
+         * transaction begins.
+         */
         DATABASE,
-        /** The replicated log of a group. */
+        /**
+         * The replicated log of a group. It is always critical. It is degraded while a replica is missing, and down if
+         * no leader is known, the replica has stopped itself, or it leads and can commit nothing.
+         */
         LOG,
-        /** A leadership without a log. */
+        /** A leadership without a log. It is never critical, and down if no leader is known. */
         ELECTION,
-        /** The voters, or ZooKeeper. */
+        /**
+         * The configuration store: the database, the voters or ZooKeeper. It is never critical, because groups continue
+         * without it. It is degraded while a voter is missing, and down if it does not answer, refuses the node or has
+         * an older state.
+         */
         COORDINATION_STORE;
 
         /** Returns the kind in words. */

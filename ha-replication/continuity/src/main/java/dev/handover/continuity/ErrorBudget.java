@@ -18,7 +18,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While a budget of any instance is {@link State#BURNING}, the cluster begins no drill, no step of a blue-green
  * switch, and no transfer for convenience. The state changes at full minutes. Any thread may call the methods, and none
- * blocks. See {@code docs/budgets-and-actions.md}.
+ * blocks. See {@code docs/operations/prevention.md}.
+ *
+ * <p>Fewer than three bad events in the long window are no alarm. Time in which the instance did not run counts as
+ * good, so the rate of a new instance rises in its first hour. The Prometheus alerts use the same windows for all
+ * instances together, and can fire earlier for a series that is younger than a window.
+ *
+ * <p>The hold of an instance that has ended expires after five minutes. An instance without any budget ignores holds. A
+ * node saves its counts in the file {@code _budgets} of its data directory, every ten minutes and when it is closed.
+ * Holds are in the record {@code holds} of the configuration store.
  */
 public final class ErrorBudget {
     /**

@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  * the configuration store when it differs from the stored one, so results should not change more often than they must.
  * A profile has at most 128 KiB; the largest parts are left out of a larger one, with a warning. Any thread may call
  * the methods.
+ *
+ * <p>A profile is the record {@code profile-NODE}, and contains no passwords or keys. An unchanged one is written once
+ * an hour. A risk of one node can take half a minute to appear on another. The risks of a node that does not run are
+ * not shown.
  */
 public final class Profiles {
 
@@ -110,7 +114,8 @@ public final class Profiles {
     }
 
     /**
-     * Adds certificates or credentials, which become a risk 30 days before they end.
+     * Adds certificates or credentials, which become a risk 30 days before they end. An {@code OpsServer} or a
+     * {@code RenewableTls} with certificates of its own can be passed, too.
      *
      * @return removes them
      */
