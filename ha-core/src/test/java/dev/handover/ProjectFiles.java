@@ -32,6 +32,17 @@ public final class ProjectFiles {
         return Files.readString(ROOT.resolve("docs").resolve(name));
     }
 
+    /** Returns the section of a page that has this second-level heading, with its subsections. */
+    public static String section(String name, String heading) throws IOException {
+        String page = page(name);
+        int from = page.indexOf("\n## " + heading + "\n");
+        if (from < 0) {
+            throw new AssertionError(name + " has no section '" + heading + "'");
+        }
+        int to = page.indexOf("\n## ", from + 1);
+        return page.substring(from, to < 0 ? page.length() : to);
+    }
+
     /** Returns the Java files of a library, such as {@code ha-replication}, which may consist of several modules. */
     public static List<Path> sources(String library) throws IOException {
         List<Path> found = new ArrayList<>();

@@ -39,20 +39,52 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The service of docs/dependencies.md: what its map says would stop does stop, and nothing else. */
+/** The service of docs/operations/prevention.md: what its map says would stop does stop, and nothing else. */
 @Timeout(180)
 @Tag(Tier.SYSTEM)
 class DependenciesPageTest {
+    private static final String WITHOUT_RATINGS =
+            """
+            flowchart LR
+              instance{{"instance a"}}
+              d0["payments<br>guard, critical<br>up"]:::up
+              instance ==> d0
+              f0(["checkout"])
+              f0 --> d0
+              d1["ratings<br>guard<br>down"]:::down
+              f1(["stars of products"])
+              f1 --> d1
+              d2["billing<br>database, critical<br>up"]:::up
+              instance ==> d2
+              f0 --> d2
+              f2(["invoices"])
+              f2 --> d2
+              d3["orders<br>log, critical<br>up"]:::up
+              instance ==> d3
+              f0 --> d3
+              f3(["commands and reads of orders"])
+              f3 --> d3
+              d4["voters<br>coordination store<br>up"]:::up
+              f4(["changes of members"])
+              f4 --> d4
+              f5(["failovers"])
+              f5 --> d4
+              f6(["starts of nodes"])
+              f6 --> d4
+              classDef down fill:#fdd,stroke:#c00,color:#000
+              classDef degraded fill:#ffd,stroke:#b80,color:#000
+            """;
+
     @TempDir
     Path directory;
 
     private int port;
     private Map<String, Callable<?>> functions;
 
-    /** Returns the first block of the page in that language. */
+    /** Returns the first block of the section in that language. */
     static String block(String language) throws IOException {
         Matcher block = Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
-                .matcher(ProjectFiles.page("dependencies.md"));
+                .matcher(ProjectFiles.section("operations/prevention.md", "Dependencies"));
         assertThat(block.find()).isTrue();
         return block.group(1);
     }
@@ -95,9 +127,9 @@ class DependenciesPageTest {
             awaitWell();
 
             lose("ratings", ratingService::stop, 200);
-            Await.until("the diagram is that of the page", () -> {
+            Await.until("the diagram shows the loss", () -> {
                 failing(); // keeps the breaker open
-                return get("/dependencies.mmd").body().equals(diagram());
+                return get("/dependencies.mmd").body().equals(WITHOUT_RATINGS);
             });
             ratingService.start();
             awaitWell();
@@ -118,14 +150,6 @@ class DependenciesPageTest {
             orders.close();
             assertThat(failing()).containsExactly("checkout").isSubsetOf(withoutLog);
             assertThat(dependencies.list()).extracting(Dependency::name).contains("voters");
-        }
-    }
-
-    private static String diagram() {
-        try {
-            return block("mermaid");
-        } catch (IOException e) {
-            throw new AssertionError(e);
         }
     }
 

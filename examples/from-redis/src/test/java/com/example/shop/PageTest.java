@@ -48,7 +48,7 @@ class PageTest {
     }
 
     private static List<String> onThePage(String sign) throws IOException {
-        return ProjectFiles.page("coming-from.md")
+        return ProjectFiles.page("start/coming-from.md")
                 .lines()
                 .filter(line -> line.startsWith(sign))
                 .map(line -> line.substring(sign.length()))

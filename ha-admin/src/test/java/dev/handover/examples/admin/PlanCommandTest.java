@@ -51,7 +51,8 @@ class PlanCommandTest {
     @Tag(Tier.SYSTEM)
     void shouldDescribeTheClusterAndChangeOnlyWithIt() throws Exception {
         String voters = TestNodes.voters("a", "b", "c");
-        String manual = ProjectFiles.page("recovery-plan.md").split("```(sh)?\n", -1)[1];
+        String text = ProjectFiles.section("operations/prevention.md", "Recovery plan");
+        String manual = text.split("```(sh)?\n", -1)[1];
         List<String> typed = words(manual.replace("> recovery-plan.md", "").replaceFirst("a=\\S+", voters));
         String[] options = typed.subList(3, typed.size()).toArray(String[]::new);
         assertThat(typed).startsWith("plan", "--voters", voters);

@@ -464,7 +464,7 @@ class RisksTest {
     @Test
     void shouldRunTheCodeOfTheManual() throws Exception {
         HaNode a = nodes.start("a", () -> node("a"));
-        String page = ProjectFiles.page("risks.md");
+        String page = ProjectFiles.section("operations/prevention.md", "Risks");
         List<String> lines = Pattern.compile("(?s)```java\n(.*?)```")
                 .matcher(page)
                 .results()

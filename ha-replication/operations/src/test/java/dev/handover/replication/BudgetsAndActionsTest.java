@@ -56,7 +56,7 @@ class BudgetsAndActionsTest {
 
     @BeforeAll
     static void compileThePage(@TempDir Path classes) throws Exception {
-        String page = ProjectFiles.page("budgets-and-actions.md");
+        String page = ProjectFiles.section("operations/prevention.md", "Error budgets");
         int from = page.indexOf("```java\n") + "```java\n".length();
         Path source =
                 Files.writeString(classes.resolve("Safeguards.java"), page.substring(from, page.indexOf("```", from)));
