@@ -3,6 +3,18 @@ package dev.handover;
 /**
  * Tags that move a test out of the first tier, {@code mvn verify}. A class whose name ends in {@code IT} is a system
  * test without a tag. See docs/testing.md.
+ *
+ * <p>Maven builds two modules at a time. These properties change how tests run:
+ *
+ * <ul>
+ *   <li>{@code handover.test.jvms}: JVMs that run a module's test classes in parallel; {@code handover.test.first.jvms}
+ *       in the first tier.
+ *   <li>{@code handover.test.processors}: processors that they see. The default is eight, because users have more than
+ *       the build. With {@code -Plong} it is the real number.
+ *   <li>{@code handover.test.options}: further options of these JVMs.
+ *   <li>{@code junit.jupiter.extensions.autodetection.enabled=true}: each test that waits for 100 ms or more of real
+ *       time prints {@code REAL WAIT}. The first tier should have at most 100 of them.
+ * </ul>
  */
 public final class Tier {
 

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * the smaller id always decides alone: it takes the first connection on which both sides have accepted each other, and
  * sends READY on it. It keeps a second one open for a moment. The other side closes that one itself when it receives
  * READY on the first, unless the first is dead and only this side does not know it yet. Confined to the event loop.
+ *
+ * <p>A peer that was connected and now refuses is dialled again only after a quarter of the longest pause. Earlier
+ * dials would take time from the failover, and a restarted process dials the others itself.
  */
 final class Peer {
     private static final long MAX_HOLD_NANOS = TimeUnit.SECONDS.toNanos(1);

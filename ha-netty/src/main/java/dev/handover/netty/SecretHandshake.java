@@ -15,6 +15,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * One side of the frames with which both ends of a connection prove the cluster's secret, as shown in {@link Wire}.
  * Text from the other side is never used, because it may be a stranger's. Confined to the event loop.
+ *
+ * <ul>
+ *   <li>A proof covers both nonces, the side that makes it, and the id of the accepting node. So it is useless on
+ *       another connection, in the other direction, and for a stranger that passes the frames on.
+ *   <li>The acceptor proves first, with each of its secrets. That reveals nothing about 256 random bits, and lets the
+ *       dialer choose a common secret after the database was replaced.
+ *   <li>A wrong secret is no evidence of a death, because a peer may not have read a new secret yet. Each process
+ *       therefore sends a random number. Another number at the address of the last process counts as a refusal.
+ *   <li>When 64 handshakes are unfinished, a new connection replaces the oldest one without a proof. So silent
+ *       strangers cannot keep peers out.
+ * </ul>
  */
 final class SecretHandshake {
     /** The only text that a stranger is sent. */

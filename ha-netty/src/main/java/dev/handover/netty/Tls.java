@@ -27,6 +27,9 @@ import org.slf4j.Logger;
 /**
  * Applies {@link TlsOptions} to a transport: creates the handler of each connection, and checks which node a
  * certificate belongs to.
+ *
+ * <p>Validity dates are checked at each greeting, because the JDK checks them neither for a directly trusted
+ * certificate nor for a resumed session.
  */
 final class Tls implements Renewable {
     private static final Logger LOG = Loggers.of("dev.handover.netty.NettyTransport");

@@ -9,6 +9,14 @@ import java.util.List;
 /**
  * The command of rate limits with a burst or a key: permits that an instance has given, and keys that are idle.
  *
+ * <pre>
+ * report = nanos:long count:int part* count:int idle*
+ * part   = name:utf permits:long perNanos:long burstNanos:long count:int charge*
+ * charge = hasKey:byte [key] costNanos:long leftNanos:long
+ * idle   = name:utf count:int key*
+ * key    = a digest of 16 bytes
+ * </pre>
+ *
  * @param nanos the time of the limits; 0 if the sender has not seen it yet
  */
 record BurstReport(long nanos, List<Part> parts, List<Idle> idle) {

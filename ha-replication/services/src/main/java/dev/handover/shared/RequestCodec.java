@@ -13,7 +13,30 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The format of a {@link Request} in the log: the letters HSS, the format, the kind, and the fields. */
+/**
+ * The format of a {@link Request} in the log: the letters HSS, the format, the kind, and the fields.
+ *
+ * <p>Kinds, conditions and flags have one byte, counts and lengths four, and other numbers eight. A process is a UUID
+ * of 16 bytes. Names and keys are written by {@link DataOutputStream#writeUTF}. Kinds from 11 on need feature level 4.
+ *
+ * <pre>
+ *  1  set or remove an entry   map, key, condition (0 none, 1 absent, 2 this version), version,
+ *                              time to live in ms or 0, flag: has a value, the value up to the end
+ *  2  add to a counter         name, number
+ *  3  set a counter            name, number
+ *  4  ask for a lock           name, node, process, request number, flag: waits
+ *  5  release or withdraw      name, process, request number
+ *  6  a process is alive       process
+ *  7  a process is gone        process, index of its last known command
+ *  8  room of a node           node, bytes
+ *  9  remove expired entries   count x (map, key)
+ * 10  permits that were given  time of the limits in ns, count x (name, permits, period in ns, permits given)
+ * 11  several changes at once  see {@link Batch}; the version of a check is 0 for absent and -1 for present
+ * 16  store in caches          count x (map, size in bytes), then the kind 1 or 11 and its fields
+ * 17  sharers of caches        node, number of shared states with caches in its process
+ * 20  bursts and keys          see {@link BurstReport}
+ * </pre>
+ */
 final class RequestCodec {
     /** The letters HSS, and format 1. */
     static final int HEADER = 'H' << 24 | 'S' << 16 | 'S' << 8 | 1;

@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Levels 4 and 5 are separate so that only a group with skipped entries reads their list. Any other group could find
  * the list of an earlier group with the same name.
+ *
+ * <p>A request for level 4 is a message that expires, so a refused call does not raise the level later. A blue-green
+ * switch does not hold that level if both colours can read it, or a new version with a cache could never pass its bake
+ * time. A snapshot records the level, so a restore continues at it even if the configuration store was lost.
  */
 public final class FeatureLevels {
     /** The first level. A replica that has not reported its level supports this one. */

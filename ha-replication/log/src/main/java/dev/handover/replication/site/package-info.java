@@ -1,5 +1,5 @@
 /*
- * The rules, which the code cites by number. docs/decisions/second-site.md has the reasons.
+ * The rules, which the code cites by number. docs/internals/design/second-site.md has the reasons.
  *
  * W1 Founding. A site creates a group only after the other site has answered that it has none (`Turns`, and the node).
  * W2 Copying. Only committed entries are copied, and only from the turn before the own one. A confirmed read index of
@@ -16,6 +16,19 @@
  *    (`GivingWay`).
  * W9 Return. After all its replicas were away, a site waits up to ten seconds for the other one's answer (`GivingWay`).
  * W10 Stragglers. A replica that has copied more than its site took over neither acknowledges nor reads (`ForkPoint`).
+ *
+ * Traps:
+ *
+ * - "The group is yours" counts only in its turn. A late message would start a site again after it has given the group
+ *   back.
+ * - Logs are compared by index, epoch and timestamp, because a site that was rebuilt empty repeats indexes and epochs.
+ * - A snapshot replaces a log without a comparison. So it is refused to a copy that goes beyond the take-over, and to
+ *   one that is known to differ.
+ * - Reports wait behind large answers on the same connection. So answers are sized to take 0.75 s, and a read on the
+ *   following site is not repeated after the failure time-out.
+ * - The first node of a returning site has no majority of voters. So it gives up its log on the other site's report
+ *   alone, or on the note `gave-way` of its last process. A following copy with entries that the other site lacks is
+ *   never given up that way.
  */
 /**
  * Internal: the link between two sites. The configuration of a following site names the replica {@code other-site} as

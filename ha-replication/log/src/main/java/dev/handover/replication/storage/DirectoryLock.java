@@ -17,6 +17,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Restricts a directory to one owner. The file {@code lock} is locked by the operating system for as long as the
  * process lives, and contains the process id in decimal digits. The file itself stays.
+ *
+ * <p>There is also a lock within the process, because a POSIX lock is lost when the process closes any descriptor of
+ * the file.
  */
 final class DirectoryLock implements Closeable {
     static final String FILE = "lock";

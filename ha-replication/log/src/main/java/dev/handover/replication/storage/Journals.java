@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The journals in the data directory of a node. They are in {@code _journal}, which cannot be the name of a group.
  * Journals of earlier processes stay as long as a log depends on them. Only one process writes there.
+ *
+ * <p>When a log fails, its journal is not written again, because the log may need what is in it. The other logs
+ * continue with a new one.
  */
 public final class Journals implements Closeable {
     static final String DIRECTORY = "_journal";

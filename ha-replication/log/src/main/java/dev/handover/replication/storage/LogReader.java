@@ -7,7 +7,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.NoSuchElementException;
 
-/** Reads entries and verifies each of them. Thread-safe, also while the log is written and cut. */
+/**
+ * Reads entries and verifies each of them. Thread-safe, also while the log is written and cut.
+ *
+ * <p>It uses {@code RandomAccessFile}, because an interrupt in {@code FileChannel.read} closes the channel for all
+ * threads.
+ */
 final class LogReader {
     private static final int WINDOW = 128 << 10;
 

@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The evidence is a durable mark greater than the record's offset, in the state file or in any valid record header
  * after the record. A mark remains true forever, because the log is only written at its end, and everything that is
  * overwritten is above all marks.
+ *
+ * <p>Everything above the greatest mark is written and synced again. After a failed fsync, Linux marks the pages as
+ * clean, so another fsync would succeed without writing them. Reading past the page cache instead is not possible on
+ * every file system.
  */
 final class Recovery {
     private static final int WINDOW = 1 << 20;

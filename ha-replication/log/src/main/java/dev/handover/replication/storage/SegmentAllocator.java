@@ -26,6 +26,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While a journal has the ends of many logs, their segments may be <i>sparse</i>: only their length is set, and the
  * file system allocates their blocks when they are written. The device then writes a third less.
+ *
+ * <p>An entry that is larger than a segment gets a segment of its own size. Otherwise a follower with smaller segments
+ * would fail on a command that all others have accepted.
+ *
+ * <p>Old bytes in a reused segment are harmless, because a record's checksum includes its offset. CRC32C guarantees
+ * that where two offsets differ only within 32 adjacent bits. Otherwise a chance of one in four billion remains for
+ * each record, and only when a log is opened after a crash.
  */
 final class SegmentAllocator implements Closeable {
     static final String TEMPORARY = "next.tmp";

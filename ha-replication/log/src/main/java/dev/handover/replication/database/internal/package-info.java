@@ -12,6 +12,24 @@
  *       Watchers} reports them.
  *   <li>{@code DatabaseMembers} has an {@code Announcement} for each node of this process, and the {@code MemberList}.
  * </ol>
+ *
+ * <p>Design choices:
+ *
+ * <ul>
+ *   <li>A change must match the row's version and its random stamp. The stamp also shows whether a statement without an
+ *       answer was stored, so it is safe to send again.
+ *   <li>A change is first applied to the last known row, so a failover takes one round trip. A decision to change
+ *       nothing always rests on a new read.
+ *   <li>The poll returns only versions and stamps, because records have up to 256 KiB.
+ *   <li>Each query includes the node's own row, whose version rises with each renewal. So a restore is noticed before
+ *       any restored value is used, even if no group has changed.
+ *   <li>A deletion leaves a mark, for a minute or two for records and permanently for groups. So a row that is missing
+ *       too early proves a loss.
+ *   <li>Changes are never cancelled in PostgreSQL, which reports a commit as successful if it is cancelled while it
+ *       waits for a synchronous standby. The statement sets {@code lock_timeout} instead.
+ *   <li>A running process with the same node id is never replaced, because the cluster's name already separates
+ *       applications.
+ * </ul>
  */
 @NullMarked
 package dev.handover.replication.database.internal;

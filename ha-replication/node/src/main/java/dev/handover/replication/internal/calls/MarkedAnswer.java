@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  *   kind 1: the state machine's bytes, which begin with the mark themselves
  *   kind 2: the state machine rejected the command; the reason in UTF-8
  * </pre>
+ *
+ * <p>Callers on older releases would take a marked answer for a result. So a forwarded command has a bit that says that
+ * its caller knows the mark, and an older caller gets a refusal instead.
  */
 public final class MarkedAnswer {
     /** Longest reason in characters. */

@@ -10,6 +10,12 @@ import org.jspecify.annotations.Nullable;
  * Stores commands that callers pass as buffers, one after another in blocks, which are reused when they have no holder.
  * Blocks are small at first and grow with the traffic, so that a group with few commands uses little memory. Any
  * thread.
+ *
+ * <p>A block that is reused too early would corrupt the log. Its holders are therefore counted: the caller's command
+ * until it is answered or abandoned, its log entry until it is durable, applied and forgotten by the core, and each
+ * message until it is encoded. If the leadership ends, the entry's hold is never released, and the block becomes
+ * ordinary garbage. A released block forgets its array, so a late reader gets an exception instead of another command's
+ * bytes. Command objects are not reused, because a stale reference would answer the wrong caller.
  */
 public final class PayloadPool {
     private static final int SMALLEST = 4 << 10;

@@ -15,8 +15,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether this node is slow. It only ever compares the node with the others, so a load or a machine that slows
- * all of them makes none slow. It has no clock and no thread, and is not thread-safe. {@code
- * docs/decisions/slow-leaders.md} has the reasons for its numbers.
+ * all of them makes none slow. It has no clock and no thread, and is not thread-safe.
+ *
+ * <p>A node compares itself five times a second. Being clearly slower than more than half of the reporting nodes adds
+ * one point, and any other result takes eight away. 24 points are the proof. A disk that is eight times slower adds
+ * four points, unless the period had only one or two short syncs. So the shortest proof takes 1.2 s.
+ *
+ * <ul>
+ *   <li>The disk is judged by the median sync, one period late, when the others' reports have arrived. Larger writes
+ *       are excused: 128 KiB count as another sync, and n files in parallel as the square root of n.
+ *   <li>The process is judged by ticks that are more than 25 ms late, averaged over 5 s. One pause counts for at most
+ *       500 ms. The others must be calm, because a leader suffers most on a busy machine.
+ *   <li>The network is judged by round trips beyond the shortest of the connection, so a distant node is not slow.
+ *       Neither is a connection that was slow from its start. It is not judged above 1 MB/s of entries, where any
+ *       leader's messages may queue.
+ * </ul>
+ *
+ * <p>Disk and network are not judged while a snapshot is written, sent or received.
  */
 final class SlownessJudge {
     /**
