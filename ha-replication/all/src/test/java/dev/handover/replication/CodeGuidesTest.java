@@ -78,7 +78,7 @@ class CodeGuidesTest {
     void shouldNameClassesThatCiteTheirRules() throws IOException {
         Set<String> rules = new TreeSet<>();
         List<String> wrong = new ArrayList<>();
-        Matcher row = IMPLEMENTED.matcher(ProjectFiles.page("protocol.md"));
+        Matcher row = IMPLEMENTED.matcher(ProjectFiles.page("internals/protocol.md"));
         while (row.find()) {
             Set<String> said = found(RULE, row.group(2));
             rules.addAll(said);
@@ -97,7 +97,7 @@ class CodeGuidesTest {
 
     @Test
     void shouldLeadThroughClassesThatExist() throws IOException {
-        String page = ProjectFiles.page("architecture.md");
+        String page = ProjectFiles.page("internals/architecture.md");
         String guide = page.substring(page.indexOf("## Reading the code"), page.indexOf("## Modules"));
         Set<String> named = found(CLASS, guide);
         Set<String> there = namesIn(LIBRARY);
