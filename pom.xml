@@ -83,7 +83,7 @@
     <!-- A module whose tests wait only in the other tiers sets a lower number for the first one. -->
     <handover.test.first.jvms>${handover.test.jvms}</handover.test.first.jvms>
     <handover.test.forks>${handover.test.first.jvms}</handover.test.forks>
-    <!-- The tier, the tags of its *Test and *IT classes, and whether they repeat everything. See docs/testing.md. -->
+    <!-- The tier, the tags of its *Test and *IT classes, and whether they repeat everything. See docs/internals/testing.md. -->
     <handover.test.tier>first</handover.test.tier>
     <handover.test.groups/>
     <handover.test.excluded>system,long,mutation</handover.test.excluded>

@@ -22,7 +22,7 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- The parts of dev.handover.guard; see docs/decisions/guards.md. -->
+    <!-- The parts of dev.handover.guard; see docs/internals/design/around-the-log.md. -->
     <dependency>
       <groupId>io.github.resilience4j</groupId>
       <artifactId>resilience4j-circuitbreaker</artifactId>

@@ -43,7 +43,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- of the service in docs/getting-started.md -->
+      <!-- of the service in docs/start/plain-java.md -->
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
       <version>3.1.7</version>

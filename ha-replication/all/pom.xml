@@ -57,7 +57,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The test kit for applications, see docs/state-machines.md: the classes of ha-replication-testkit. -->
+            <!-- The test kit for applications, see docs/guides/state-machines.md: the classes of ha-replication-testkit. -->
             <id>testkit</id>
             <goals>
               <goal>jar</goal>

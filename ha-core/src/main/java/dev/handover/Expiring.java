@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Uses certificates or credentials that end at a known time. A node asks its transport, its configuration store and the
- * store of its archive if they implement this, and reports what ends soon as a risk ({@code docs/risks.md}).
+ * store of its archive if they implement this, and reports what ends soon as a risk ({@code
+ * docs/operations/prevention.md}).
  */
 @FunctionalInterface
 public interface Expiring {

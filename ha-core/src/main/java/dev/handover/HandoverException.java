@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Superclass of the exceptions that callers of Handover have to handle. {@link #retry()} says whether the same call may
- * be made again, and {@link #retryAfter()} how long to wait first. {@code docs/commands-and-reads.md} lists all of
- * them.
+ * be made again, and {@link #retryAfter()} how long to wait first. {@code docs/guides/commands-and-reads.md} lists all
+ * of them.
  */
 public abstract class HandoverException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -2,7 +2,7 @@ package dev.handover;
 
 /**
  * Tags that move a test out of the first tier, {@code mvn verify}. A class whose name ends in {@code IT} is a system
- * test without a tag. See docs/testing.md.
+ * test without a tag. See docs/internals/testing.md.
  *
  * <p>Maven builds two modules at a time. These properties change how tests run:
  *

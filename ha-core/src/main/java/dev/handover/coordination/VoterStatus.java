@@ -57,7 +57,7 @@ public record VoterStatus(List<NodeId> voters, SortedMap<NodeId, String> missing
                                 ? ". Start the missing voters, or name other nodes in their place"
                                 : ". Start the missing voters. If they run, compare their node ids and"
                                         + " addresses with the voters"
-                                        + " setting. If their data is lost, see docs/recovery.md")
+                                        + " setting. If their data is lost, see docs/operations/runbook.md")
                 .toString();
     }
 

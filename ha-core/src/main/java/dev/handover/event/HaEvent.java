@@ -450,7 +450,7 @@ public sealed interface HaEvent {
                             + ", and this node has seen epoch " + seenEpoch
                             + ". The older state is not used: a leader goes on, but no other replica can take over."
                             + " Start no further node, and give the store its newest state back. If that is lost, stop"
-                            + " all nodes, and run 'ha-admin recover' on each host (docs/recovery.md)";
+                            + " all nodes, and run 'ha-admin recover' on each host (docs/operations/runbook.md)";
         }
     }
 }

@@ -171,7 +171,7 @@ public final class JdbcFence implements FencingGuard {
     /**
      * Returns the same fence, declaring that the instance is of no use without its database. The instance is not ready
      * while the database is {@linkplain #serviceStatus down}, if the fence is one of its dependencies ({@code
-     * docs/dependencies.md}).
+     * docs/operations/prevention.md}).
      */
     public JdbcFence critical() {
         return new JdbcFence(dataSource, resource, guard, maxRuns, prepared, true, probe);

@@ -145,8 +145,8 @@ public final class EndpointGroupBuilder<T> {
 
     /**
      * Declares that the instance is of no use without this service. It is not ready while all endpoints are {@linkplain
-     * EndpointGroup#serviceStatus down}, if the group is one of its dependencies ({@code docs/dependencies.md}). Needs
-     * the circuit breakers of the endpoints. Default: not critical.
+     * EndpointGroup#serviceStatus down}, if the group is one of its dependencies ({@code
+     * docs/operations/prevention.md}). Needs the circuit breakers of the endpoints. Default: not critical.
      */
     public EndpointGroupBuilder<T> critical() {
         critical = true;

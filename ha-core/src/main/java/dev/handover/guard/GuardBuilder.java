@@ -207,8 +207,8 @@ public final class GuardBuilder {
 
     /**
      * Declares that the instance is of no use without this service. It is not ready while the service is {@linkplain
-     * Guard#serviceStatus down}, if the guard is one of its dependencies ({@code docs/dependencies.md}). Needs the
-     * circuit breaker. Default: not critical.
+     * Guard#serviceStatus down}, if the guard is one of its dependencies ({@code docs/operations/prevention.md}). Needs
+     * the circuit breaker. Default: not critical.
      */
     public GuardBuilder critical() {
         critical = true;

@@ -188,8 +188,8 @@ class LivenessTlsTest {
     }
 
     /**
-     * What docs/security.md says of the port without TLS: nothing that a stranger sends to it, and no number of
-     * strangers, makes evidence.
+     * What docs/operations/zookeeper.md says of the port without TLS: nothing that a stranger sends to it, and no
+     * number of strangers, makes evidence.
      */
     @Test
     void shouldGiveNoEvidenceHoweverManyStrangersCome() throws Exception {

@@ -35,7 +35,7 @@ class ReturningNodeTest {
         }
     }
 
-    /** Carries out "Change the list" of {@code docs/voters.md}. */
+    /** Carries out "Change the list" of {@code docs/operations/voters.md}. */
     @Test
     void shouldReplaceAVoterByARollingRestart() throws Exception {
         try (LoopbackNodes nodes = new LoopbackNodes(directory)) {

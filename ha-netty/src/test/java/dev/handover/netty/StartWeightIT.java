@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Counts the classes that a start loads, because they decide its processor time. The limits are about a fifth above the
- * present numbers. See {@code docs/decisions/fast-start.md} before you raise one.
+ * present numbers. See {@code docs/internals/design/speed.md} before you raise one.
  */
 @Timeout(120)
 class StartWeightIT {

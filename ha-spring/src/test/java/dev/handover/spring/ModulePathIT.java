@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The jars of ha-spring are on the module path, as docs/deployment.md says. Needs the jars, not their classes. */
+/**
+ * The jars of ha-spring are on the module path, as docs/operations/deploy.md says. Needs the jars, not their classes.
+ */
 @Timeout(120)
 class ModulePathIT {
     private static final String APPLICATION =

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Carries out what commands, nodes and docs/recovery.md say about directories, with both configuration stores. */
+/**
+ * Carries out what commands, nodes and docs/operations/runbook.md say about directories, with both configuration
+ * stores.
+ */
 @Timeout(240)
 @Tag(Tier.SYSTEM)
 class RemediesTest {

@@ -81,7 +81,9 @@ class SiteRecoveryTest {
         }
     }
 
-    /** The recipe of docs/second-site.md for a leading site that is lost while the other one is filled again. */
+    /**
+     * The recipe of docs/operations/second-site.md for a leading site that is lost while the other one is filled again.
+     */
     @Test
     @SuppressWarnings("try") // the witness only has to run
     void shouldContinueAboveTheLostSiteFromALogThatWasSetAside() throws Exception {

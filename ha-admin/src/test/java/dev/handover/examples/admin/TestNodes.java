@@ -45,7 +45,7 @@ final class TestNodes {
                 .collect(Collectors.joining(","));
     }
 
-    /** Returns the script of docs/security.md that makes an authority and certificates for these names. */
+    /** Returns the script of docs/operations/security.md that makes an authority and certificates for these names. */
     static Program makeCertificates(Path directory, String... names) {
         Path script = ProjectFiles.ROOT.resolve("examples/kv-server/make-certificates");
         return Program.of(script.toString(), directory.toString()).with(names);

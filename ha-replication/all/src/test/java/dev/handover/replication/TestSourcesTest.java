@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The tests of all modules keep the rules of docs/testing.md. */
+/** The tests of all modules keep the rules of docs/internals/testing.md. */
 class TestSourcesTest {
 
     /** What runs or waits outside of a simulation, by its replacement. */

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The nodes record every failover and every leadership transfer automatically, once for the whole cluster; see
- * {@code docs/continuity.md}. Any thread may call the methods.
+ * {@code docs/operations/proof.md}. Any thread may call the methods.
  */
 public final class Continuity {
     /** Provides the records of a cluster. A node implements it. */
@@ -278,9 +278,9 @@ public final class Continuity {
     }
 
     /**
-     * Returns what would hurt if something failed now, in the whole cluster, the worst first ({@code docs/risks.md}).
-     * A node reads the profiles of the others for it, and waits up to 5 s. If the store does not answer, that is a
-     * risk, and the profiles that were read last are used.
+     * Returns what would hurt if something failed now, in the whole cluster, the worst first ({@code
+     * docs/operations/prevention.md}). A node reads the profiles of the others for it, and waits up to 5 s. If the
+     * store does not answer, that is a risk, and the profiles that were read last are used.
      *
      * @throws IllegalStateException as {@link #proofs()}, and after {@link #read} instead of {@link #readAll}
      */

@@ -83,9 +83,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Methods may be called from any thread. Six daemon threads serve all groups of a node: one each for the protocol,
  * disk writes, state machines and futures, writing snapshots, transferring snapshots, and event listeners. They do not
  * keep the process alive, so let {@code main} wait as long as the node is to serve ({@link #awaitClosed}). Two more
- * threads serve all nodes of the process: one watches for callbacks that block them ({@code docs/state-machines.md}),
- * the other asks the configuration store every two seconds whether it answers. The node owns its configuration store
- * and its transport, and closes them.
+ * threads serve all nodes of the process: one watches for callbacks that block them ({@code
+ * docs/guides/state-machines.md}), the other asks the configuration store every two seconds whether it answers. The
+ * node owns its configuration store and its transport, and closes them.
  */
 public final class HaNode implements AutoCloseable, Continuity.Source {
     static {
@@ -127,7 +127,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      * <p>Its groups are archived in the database, and the next instance continues from there when all have ended.
      * Nothing is lost if the last one was closed. If all in-sync replicas are killed at once, the last second or two of
      * changes are lost (up to {@link Builder#storeLease} if they could not reach the database), and the group returns
-     * after about 45 s. See {@code docs/database.md}.
+     * after about 45 s. See {@code docs/operations/database.md}.
      */
     public static Builder builder() {
         return new Builder(null);
@@ -552,7 +552,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
          * Keeps the groups' configurations in the application's database, instead of on {@link #voters} or in a {@link
          * #configurationStore}. The nodes also find each other there. PostgreSQL, MariaDB and H2 are supported. The
          * node keeps one connection until it is closed (a disposable one two), and sends about one statement a second.
-         * It does not close the data source. See {@code docs/database.md}.
+         * It does not close the data source. See {@code docs/operations/database.md}.
          *
          * @param dataSource of the primary server
          * @param clusterName sets {@link #cluster}; applications that share a database need different names

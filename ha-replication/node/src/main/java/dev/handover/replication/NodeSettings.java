@@ -139,7 +139,8 @@ abstract class NodeSettings {
     /**
      * Names all nodes of another site, which keeps a warm copy of each group, or whose groups this site copies:
      * {@code b1=host1:7101,b2=host2:7101,b3=host3:7101}. Set it on both sites. Each site has its own node ids and its
-     * own configuration store, and both have the same {@link #cluster} name. See {@code docs/second-site.md}.
+     * own configuration store, and both have the same {@link #cluster} name. See {@code
+     * docs/operations/second-site.md}.
      *
      * <p>Two sites have these rules and limits:
      *

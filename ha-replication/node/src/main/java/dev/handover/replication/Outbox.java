@@ -41,9 +41,9 @@ import java.util.List;
  * });
  * }</pre>
  *
- * <p>{@code docs/outbox.md} shows how receivers recognize a message that comes again, and what happens to one that
- * cannot be delivered. An outbox belongs to one state machine. {@link #add} is for {@code apply}; the other methods may
- * be called from any thread.
+ * <p>{@code docs/guides/outbox.md} shows how receivers recognize a message that comes again, and what happens to one
+ * that cannot be delivered. An outbox belongs to one state machine. {@link #add} is for {@code apply}; the other
+ * methods may be called from any thread.
  *
  * <p>Until the first message is added, the log and the snapshots are the same as without an outbox. Afterwards, do not
  * run a release of Handover that has no outboxes. Such a node ignores the records of deliveries, delivers nothing while

@@ -7,8 +7,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a group between two sites, as one node sees it; see {@code docs/second-site.md}. Later releases may add
- * components.
+ * The state of a group between two sites, as one node sees it; see {@code docs/operations/second-site.md}. Later
+ * releases may add components.
  *
  * @param age on a following site, this replica holds everything that the other site had acknowledged this long ago. On
  *     a leading site, the age of the best copy on the other one. Null if it is not known

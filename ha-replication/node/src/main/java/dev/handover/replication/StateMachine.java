@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * once with an {@link IllegalStateException}. A method that takes longer than a second is logged with its stack. An
  * interrupt that a method leaves behind is cleared before the next call.
  *
- * <p>{@code docs/state-machines.md} has complete examples, a variant whose commands and results are objects, and a test
- * kit.
+ * <p>{@code docs/guides/state-machines.md} has complete examples, a variant whose commands and results are objects, and
+ * a test kit.
  *
  * <p>After a restart the state machine starts empty. The newest snapshot is restored, if there is one, and the log
  * after it is applied again.
@@ -89,8 +89,8 @@ public interface StateMachine {
     /**
      * Begins a snapshot of the present state, between two commands. It must return quickly, because commands wait for
      * it. The snapshot is written afterwards, while commands are applied: {@link StateSnapshot} and {@code
-     * docs/state-machines.md} show the two ways. It is never called while the previous snapshot is being written. If it
-     * throws, this snapshot is skipped, an operator is warned, and it is called again later.
+     * docs/guides/state-machines.md} show the two ways. It is never called while the previous snapshot is being
+     * written. If it throws, this snapshot is skipped, an operator is warned, and it is called again later.
      *
      * @return null, the default, if this state machine takes no snapshots: its log then grows without limit, and is
      *     applied from the beginning at every start

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What docs/voters.md says about starts, losses and changes of voters. */
+/** What docs/operations/voters.md says about starts, losses and changes of voters. */
 @Simulated
 @Timeout(120)
 class ChangedVotersTest extends VotersFixture {

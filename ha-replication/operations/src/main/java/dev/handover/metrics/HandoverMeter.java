@@ -10,8 +10,8 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All meters that {@link HandoverMetrics} and {@link PartitionMetrics} register. {@code docs/monitoring.md} has the
- * same list.
+ * All meters that {@link HandoverMetrics} and {@link PartitionMetrics} register. {@code docs/reference/metrics.md} has
+ * the same list.
  */
 enum HandoverMeter {
     ROLE("handover.role", "", "1 if the replica has this role, else 0", "group", "node", "role"),

@@ -37,9 +37,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Registers the meters of a node and of every group that it joins, now or later. {@code docs/monitoring.md} lists them.
- * Tags are group, node, values of enums, and a bounded number of names of shared maps and locks, so the number of
- * series grows only with the number of groups.
+ * Registers the meters of a node and of every group that it joins, now or later. {@code docs/reference/metrics.md}
+ * lists them. Tags are group, node, values of enums, and a bounded number of names of shared maps and locks, so the
+ * number of series grows only with the number of groups.
  *
  * <pre>{@code
  * try (HandoverMetrics metrics = new HandoverMetrics(node)) {

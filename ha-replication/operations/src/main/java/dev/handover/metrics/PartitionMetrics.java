@@ -14,9 +14,9 @@ import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Registers meters for the distribution of partitions, as one instance sees it. {@code docs/monitoring.md} lists them
- * as {@code handover.partitions.*}. The meters of each partition are those of {@link HandoverMetrics}, as for every
- * group.
+ * Registers meters for the distribution of partitions, as one instance sees it. {@code docs/reference/metrics.md} lists
+ * them as {@code handover.partitions.*}. The meters of each partition are those of {@link HandoverMetrics}, as for
+ * every group.
  *
  * <p>Any thread. All values are read from {@link Partitions#balance} when the registry asks for them.
  */

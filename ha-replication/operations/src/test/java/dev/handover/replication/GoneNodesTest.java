@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What remains of a node that has stopped or was killed: "Nodes that are gone" in docs/membership-and-upgrades.md. */
+/** What remains of a node that has stopped or was killed: "Nodes that are gone" in docs/operations/upgrades.md. */
 class GoneNodesTest {
 
     private static void start(Pods pods, int count) throws Exception {

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** One disk is lost, damaged or rolled back. The operator follows "Messages" of docs/recovery.md. Nothing is lost. */
+/**
+ * One disk is lost, damaged or rolled back. The operator follows "Messages" of docs/operations/runbook.md. Nothing is
+ * lost.
+ */
 @SuppressWarnings("try") // periods and witnesses only have to be closed
 final class BadDisk implements Procedure {
 

@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A disaster, and "Recover" of docs/recovery.md. The command is interrupted, nodes are started too early, and nodes
- * that were declared lost return with their old disks. Only what the best source lacks may be lost.
+ * A disaster, and "Recover" of docs/operations/runbook.md. The command is interrupted, nodes are started too early, and
+ * nodes that were declared lost return with their old disks. Only what the best source lacks may be lost.
  */
 final class Disaster implements Procedure {
     /** The slowest replica has a write this long after it was acknowledged. */

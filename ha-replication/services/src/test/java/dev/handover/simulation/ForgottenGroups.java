@@ -9,7 +9,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 
-/** All copies are lost: "Begin a group again" of docs/recovery.md. */
+/** All copies are lost: "Begin a group again" of docs/operations/runbook.md. */
 @SuppressWarnings("try") // periods and witnesses only have to be closed
 final class ForgottenGroups implements Procedure {
 

@@ -5,7 +5,7 @@ import dev.handover.simulation.Disturbances.Kind;
 import dev.handover.simulation.Disturbances.Period;
 import java.util.List;
 
-/** A node gets another address, or another node gets a vote: "Change the list" of docs/voters.md. */
+/** A node gets another address, or another node gets a vote: "Change the list" of docs/operations/voters.md. */
 @SuppressWarnings("try") // periods and witnesses only have to be closed
 final class NewPlaces implements Procedure {
 

@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** "Rolling restart and upgrade" of docs/membership-and-upgrades.md. No request is lost. */
+/** "Rolling restart and upgrade" of docs/operations/upgrades.md. No request is lost. */
 final class RollingRestart implements Procedure {
 
     /** The voters forget a node after ten seconds. */

@@ -13,7 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** "Run voters without the application" of docs/voters.md. */
+/** "Run voters without the application" of docs/operations/voters.md. */
 final class Witnesses implements AutoCloseable {
 
     private final World world;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two servers that speak TLS with each other, with certificates as docs/security.md has them made. */
+/** Two servers that speak TLS with each other, with certificates as docs/operations/security.md has them made. */
 @Timeout(120)
 @Tag(Tier.SYSTEM)
 class SecuredServersTest {

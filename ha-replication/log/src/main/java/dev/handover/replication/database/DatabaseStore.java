@@ -36,7 +36,7 @@ import javax.sql.DataSource;
  * <p>It keeps one connection of the {@link DataSource} until it is closed, and sends about one statement a second. It
  * takes part in no transaction of the application. The table {@code handover_store} is created if it is missing. A
  * request that has no answer within four seconds fails. The database must not lose what it has committed: see {@code
- * docs/database.md}.
+ * docs/operations/database.md}.
  */
 public final class DatabaseStore implements ConfigurationStore, PolledRegisters.Holder, Environment.Holder {
     private static final int MOST_CLUSTER_LENGTH = 64;

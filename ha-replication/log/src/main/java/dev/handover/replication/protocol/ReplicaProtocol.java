@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The protocol of one replica: receives events and returns effects. It is primary-backup replication with a
  * configuration master, in the family of PacificA (Lin et al., 2008) and Vertical Paxos (Lamport, Malkhi, Zhou, 2009).
- * The comments cite the rules of {@code docs/protocol.md}. Not thread-safe: only one thread at a time may use it.
+ * The comments cite the rules of {@code docs/internals/protocol.md}. Not thread-safe: only one thread at a time may use
+ * it.
  */
 public final class ReplicaProtocol {
     /** A lease that is used without the core ends after this time, before a long pause could matter (R25, D1). */

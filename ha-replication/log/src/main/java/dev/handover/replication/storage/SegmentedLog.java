@@ -21,7 +21,7 @@ import org.slf4j.Logger;
  * one sync covers everything that waits.
  *
  * <p>{@link LogDirectory}, {@link LogIdentity}, {@link StateFile}, {@link Segment} and {@link RecordHeader} show the
- * parts of the format. {@code docs/log-format.md} describes the whole.
+ * parts of the format. {@code docs/internals/formats.md} describes the whole.
  *
  * <p><b>Opening</b> verifies everything. Data that was not synced may be torn, and this torn end is cut off. If data
  * that was synced is missing or wrong, the log is damaged. It is renamed to {@code damaged-n} in the same directory, an

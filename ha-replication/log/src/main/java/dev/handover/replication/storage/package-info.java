@@ -1,7 +1,7 @@
 /**
  * Extension points: the log of a replica on disk, with its identity and state. {@link
  * dev.handover.replication.storage.LogStore} is the interface, {@link dev.handover.replication.storage.SegmentedLog}
- * the implementation; {@code docs/log-format.md} has the format.
+ * the implementation; {@code docs/internals/formats.md} has the format.
  */
 @NullMarked
 package dev.handover.replication.storage;

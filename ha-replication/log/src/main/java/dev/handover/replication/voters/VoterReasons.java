@@ -18,7 +18,7 @@ final class VoterReasons {
 
     static final String OTHER_CLUSTER = "belongs to a cluster that was founded separately. If the address is wrong,"
             + " correct the setting. After 'ha-admin recover', restart the nodes that it has not seen. Otherwise see"
-            + " \"Two clusters with one list\" in docs/voters.md";
+            + " \"Two clusters with one list\" in docs/operations/runbook.md";
 
     static final String INTERRUPTED = "does not vote, because " + RecoverLine.INTERRUPTED + ": " + RecoverLine.ADVICE;
 
@@ -32,7 +32,7 @@ final class VoterReasons {
     static String possibleRival(VoterList list) {
         return "has not confirmed that it belongs to this cluster, whose voters are still "
                 + list.seats().stream().map(VoterList.Seat::node).toList()
-                + ". Groups wait for that. If it runs, see \"Two clusters with one list\" in docs/voters.md";
+                + ". Groups wait for that. If it runs, see \"Two clusters with one list\" in docs/operations/runbook.md";
     }
 
     /**

@@ -11,8 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The invariants of {@code docs/protocol.md} over states that never change: what the simulator's checkers watch along one history, said once more for many at a time. What they remember is part of
- * the state ({@link Shared}, {@link Node.Watched}), so that two states are only one if the rules see no difference either.
+ * The invariants of {@code docs/internals/protocol.md} over states that never change: what the simulator's checkers
+ * watch along one history, said once more for many at a time. What they remember is part of the state ({@link Shared},
+ * {@link Node.Watched}), so that two states are only one if the rules see no difference either.
  */
 final class Rules {
     private final World world;

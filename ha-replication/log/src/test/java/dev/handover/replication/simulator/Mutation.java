@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * A small change to the core, or to the registers, that breaks one rule.
  *
- * @param rule of docs/protocol.md, or V1 and so on, of the package {@code register}
+ * @param rule of docs/internals/protocol.md, or V1 and so on, of the package {@code register}
  * @param name short, unique; also that of a directory
  * @param what what the changed core does, in words
  * @param file of the package whose rule it is

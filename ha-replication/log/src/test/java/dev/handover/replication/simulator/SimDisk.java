@@ -104,7 +104,7 @@ final class SimDisk {
         failNext = false;
         boots++;
         if (rolledBack) { // a start that dies before it is recorded would hide the roll-back from the counter: left
-            // out, see docs/testing.md
+            // out, see docs/internals/testing.md
             boots = Math.min(boots, sim.register.recordedBoot(replica.id()));
         }
         snapshots.dropDamaged();

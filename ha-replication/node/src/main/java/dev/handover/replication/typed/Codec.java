@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every replica decodes the same bytes, so the outcome must not depend on anything else, such as the locale, the
  * time or the settings of one process. The log keeps commands across releases, so a new release must decode the
- * commands that earlier ones encoded, with the same meaning. {@code docs/state-machines.md} explains how to change a
- * format.
+ * commands that earlier ones encoded, with the same meaning. {@code docs/guides/state-machines.md} explains how to
+ * change a format.
  *
  * <p>Both methods are called from several threads at the same time.
  *

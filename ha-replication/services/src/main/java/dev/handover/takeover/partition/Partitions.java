@@ -50,7 +50,7 @@ import org.slf4j.Logger;
  * <p>There is no coordinator. Each instance computes the same {@link PartitionPlan} from the configurations of the
  * groups and the registered nodes, and transfers the partitions that it leads and another one should lead. No request
  * fails during a transfer (R18). If an instance fails, in-sync replicas take over its partitions at once (failover), as
- * in any group. See {@code docs/partitions.md}.
+ * in any group. See {@code docs/guides/partitions.md}.
  *
  * <p>The partition of a key is the CRC-32C (RFC 3720, appendix B.4) of its bytes, in UTF-8 for a string, modulo the
  * number of partitions. That number is permanent: it is stored in a record of the configuration store, and an instance

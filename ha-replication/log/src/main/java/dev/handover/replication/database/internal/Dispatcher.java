@@ -189,7 +189,7 @@ final class Dispatcher {
     private void rolledBack(String evidence) {
         String description = "the database has lost committed changes: " + evidence
                 + ". A backup was restored, a standby that was behind was promoted, or rows were deleted";
-        LOG.error("{}. See \"The database was restored\" in docs/database.md", description);
+        LOG.error("{}. See \"The database was restored\" in docs/operations/runbook.md", description);
         known.clear();
         members.interrupted(true);
         Watchers.report(watchers.rollbacks, description);

@@ -18,9 +18,9 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of a disposable group's register, by the rules D2 to D5 of {@code docs/protocol.md}. Each one checks its
- * conditions on the value that it replaces, so it may be repeated or arrive late. Its result says whether it was
- * stored.
+ * The changes of a disposable group's register, by the rules D2 to D5 of {@code docs/internals/protocol.md}. Each one
+ * checks its conditions on the value that it replaces, so it may be repeated or arrive late. Its result says whether it
+ * was stored.
  */
 public final class RestartRules {
     private RestartRules() {}

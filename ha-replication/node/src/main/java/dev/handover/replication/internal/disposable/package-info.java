@@ -1,6 +1,6 @@
 /**
- * Internal: nodes without an id and a data directory of their own, by the rules D1 to D5 of {@code docs/protocol.md}.
- * No release promises this package.
+ * Internal: nodes without an id and a data directory of their own, by the rules D1 to D5 of {@code
+ * docs/internals/protocol.md}. No release promises this package.
  *
  * <p>{@code TemporaryHome} makes the id and the directory. {@code DisposableExtension} attaches the rest to a node. For
  * each group, {@code GroupRegister} reads and changes the register, {@code LeaseRenewal} keeps a running group alive
