@@ -230,7 +230,10 @@ class DisposableInstancesIT {
         figure("all killed: all new instances serve after %.1f s", seconds);
         awaitTokens(killed);
         checkLossIsAnnounced("all killed");
-        assertThat(pods.running().get(0).ask("incidents")).contains("continues with its state of");
+        for (Pod pod : pods.running()) { // the leader reports an incident 700 ms after the event
+            Await.until(
+                    () -> "the incident on " + pod, () -> pod.ask("incidents").contains("continues with its state of"));
+        }
         assertThat(seconds).isLessThan(60);
     }
 
