@@ -32,7 +32,8 @@ final class VoterReasons {
     static String possibleRival(VoterList list) {
         return "has not confirmed that it belongs to this cluster, whose voters are still "
                 + list.seats().stream().map(VoterList.Seat::node).toList()
-                + ". Groups wait for that. If it runs, see \"Two clusters with one list\" in docs/operations/runbook.md";
+                + ". Groups wait for that. If it runs, see \"Two clusters with one list\" in"
+ + " docs/operations/runbook.md";
     }
 
     /**
