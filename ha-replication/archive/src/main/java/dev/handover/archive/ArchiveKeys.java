@@ -19,9 +19,9 @@ import javax.crypto.spec.SecretKeySpec;
  * remaining objects of the old key again, and log that it can be removed. If it is removed earlier, a restore may fail.
  * Objects from before the first key are also encrypted when the retention has passed.
  *
- * <p>All nodes need the same key under the same name. A node with another key, or with none, stores nothing in an
- * encrypted archive and reports {@code BLOCKED}. Objects that were encrypted with another key of the same name count as
- * damaged, and are replaced.
+ * <p>All nodes need the same key under the same name. A node reports {@code BLOCKED} and stores nothing if its first
+ * key differs from the archive's key of that name, or if it has no key and the archive is encrypted. Objects that were
+ * encrypted with another key of the same name count as damaged, and are replaced.
  */
 public final class ArchiveKeys {
     private static final ArchiveKeys NONE = new ArchiveKeys(KeyRing.NONE);

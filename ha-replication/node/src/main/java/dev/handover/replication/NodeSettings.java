@@ -323,7 +323,7 @@ abstract class NodeSettings {
     /**
      * Sets how many in-sync replicas a write does not wait for, in groups of three and more: 0 or 1. The default is 1,
      * and 0 for groups that a release without this setting has created. Use the same value on all nodes. It can be
-     * changed with a rolling restart.
+     * changed with a rolling restart. Disposable nodes always have 0.
      *
      * <p>With 1, a follower that pauses, has a slow disk or fails does not delay writes. Each acknowledged write is
      * still on at least two disks, and on {@link #minInSync}. The price: if the leader and a follower fail at the same

@@ -29,8 +29,8 @@ import org.springframework.session.SessionIdGenerator;
  *       also with a new id, and never brings back a session that was deleted or has expired.
  *   <li>A save without a change waits for no disk. The last access is written in the background, after a twentieth of
  *       the timeout or a minute, whichever is less. An idle session ends up to twice that time late. It ends early
- *       only if an instance dies before it has written an access. A save does wait if its session is past its
- *       timeout, or if 10,000 accesses are not written yet.
+ *       only if an access cannot be written in time, for example because its instance dies. A save does wait if its
+ *       session is about to end, or if the accesses of 10,000 other sessions are not written yet.
  *   <li>An attribute that cannot be decoded counts as absent, and is logged.
  * </ul>
  *
