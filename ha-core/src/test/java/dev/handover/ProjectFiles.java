@@ -32,6 +32,17 @@ public final class ProjectFiles {
         return Files.readString(ROOT.resolve("docs").resolve(name));
     }
 
+    /** Returns the names of the pages for users and operators, and of the README, as {@link #page} takes them. */
+    public static List<String> userPages() throws IOException {
+        List<String> names = new ArrayList<>(List.of("../README.md"));
+        for (String folder : List.of("start", "guides", "operations")) {
+            try (DirectoryStream<Path> pages = Files.newDirectoryStream(ROOT.resolve("docs/" + folder), "*.md")) {
+                pages.forEach(page -> names.add(folder + "/" + page.getFileName()));
+            }
+        }
+        return names.stream().sorted().toList();
+    }
+
     /** Returns the section of a page that has this second-level heading, with its subsections. */
     public static String section(String name, String heading) throws IOException {
         String page = page(name);

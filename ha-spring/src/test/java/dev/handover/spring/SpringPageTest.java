@@ -1,20 +1,71 @@
 package dev.handover.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.handover.ProjectFiles;
 import dev.handover.spring.internal.methods.LeaderOnlyMeters;
 import dev.handover.spring.internal.properties.HandoverProperties;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.StringReader;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.json.JsonParserFactory;
 
-/** The metadata for editors describes every property, and the README agrees with the pages for Spring. */
+/** The metadata for editors describes every property, the manual names no others, and the README agrees with it. */
 class SpringPageTest {
+    private static final Pattern NAME = Pattern.compile("(?<![\\w./])handover(\\.[a-z][\\w-]*)+");
+    private static final Pattern PROPERTIES = Pattern.compile("(?s)```properties\n(.*?)```");
+    /** The meters and observations that pages name. They look like properties. */
+    private static final Pattern METER = Pattern.compile("handover\\.(submit|read|apply|leader\\.only|leadership\\..*"
+            + "|bluegreen\\..*|partitions|site|proof|recovery|availability|redundancy|archive\\.behind)");
+
+    @Test
+    void shouldHaveEveryPropertyThatAPageNames() throws IOException {
+        List<Map<?, ?>> properties = properties();
+        List<String> named = new ArrayList<>();
+        for (String page : ProjectFiles.userPages()) {
+            NAME.matcher(ProjectFiles.page(page)).results().forEach(name -> named.add(name.group()));
+        }
+
+        assertThat(named)
+                .contains("handover.voters")
+                .filteredOn(name -> !METER.matcher(name).matches())
+                .filteredOn(name -> properties.stream().noneMatch(property -> covers(property, name)))
+                .as("neither a property nor in METER")
+                .isEmpty();
+    }
+
+    private static boolean covers(Map<?, ?> property, String name) {
+        boolean isMap = String.valueOf(property.get("type")).startsWith("java.util.Map<");
+        return name.equals(property.get("name")) || (isMap && name.startsWith(property.get("name") + "."));
+    }
+
+    @Test
+    void shouldBindTheValuesOfEveryBlockOfProperties() throws IOException {
+        for (String page : ProjectFiles.userPages()) {
+            for (MatchResult block :
+                    PROPERTIES.matcher(ProjectFiles.page(page)).results().toList()) {
+                Properties values = new Properties();
+                values.load(new StringReader(block.group(1).replace("${POD_NAME}", "orders-0")));
+                Binder binder = new Binder(new MapConfigurationPropertySource(values));
+
+                assertThatCode(() -> binder.bindOrCreate("handover", HandoverProperties.class))
+                        .as("%s: %s", page, block.group(1))
+                        .doesNotThrowAnyException();
+            }
+        }
+    }
+
     @Test
     void shouldDescribeEveryProperty() throws IOException {
         for (Map<?, ?> property : properties()) {

@@ -30,8 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.zookeeper.server.ZooKeeperServerMain;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -130,13 +128,7 @@ class AddressTest {
 
     /** Returns the first command in a page that begins with these words, as far as a shell passes it on. */
     private static String[] ofPage(String page, String words) throws IOException {
-        Matcher command = Pattern.compile("ha-admin (" + words + "[^`>\\n]*)").matcher(ProjectFiles.page(page));
-        assertThat(command.find()).as(words).isTrue();
-        return Pattern.compile("\"([^\"]*)\"|\\S+")
-                .matcher(command.group(1).replaceAll("\\b(G|orders)\\b", "g").replace("NODE", "a"))
-                .results()
-                .map(word -> word.group(1) == null ? word.group() : word.group(1))
-                .toArray(String[]::new);
+        return PageCommand.of(page, words).local("G", "g", "orders", "g", "NODE", "a");
     }
 
     @Test

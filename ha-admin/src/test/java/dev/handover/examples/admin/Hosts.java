@@ -224,7 +224,13 @@ final class Hosts implements AutoCloseable {
     }
 
     /** Returns a command for node a, as the manual has it. */
-    List<String> command(String... name) {
+    List<String> command(String... name) throws IOException {
+        if (store == Kind.VOTERS && name[0].equals("recover")) {
+            String[] words = PageCommand.of("operations/runbook.md", "recover a=")
+                    .local("a=/var/lib/orders", "a=" + data("a"), "a=host1:7101,b=host2:7101,c=host3:7101", voters);
+            return Stream.concat(Stream.of(words), Stream.of("--node-cluster", CLUSTER))
+                    .toList();
+        }
         List<String> command = new ArrayList<>(List.of(name));
         command.addAll(List.of("a=" + data("a"), "--node-cluster", CLUSTER));
         command.addAll(options(store));

@@ -12,6 +12,7 @@ import dev.handover.replication.Command;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,17 +80,10 @@ class SkipCommandTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private Ran skip(String typed, long index) {
-        return Ran.command(
-                typed,
-                "log",
-                "skip",
-                "--group",
-                "g",
-                "--index",
-                String.valueOf(index),
-                "--zookeeper",
-                zooKeeper.connectString());
+    private Ran skip(String typed, long index) throws IOException {
+        String[] words =
+                PageCommand.of("operations/runbook.md", "log skip").local("G", "g", "8", String.valueOf(index));
+        return Ran.with(Map.of("HA_ADMIN_ZOOKEEPER", zooKeeper.connectString()), typed, words);
     }
 
     @Test

@@ -14,6 +14,7 @@ import dev.handover.replication.ReplicatedLog;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The commands against nodes that keep the configuration themselves. */
 @Timeout(180)
 class VoterCommandsTest {
+    private static final String RUNBOOK = "operations/runbook.md";
     private static final GroupId GROUP = GroupId.of("g");
     private static final Duration LONG = Duration.ofSeconds(60);
 
@@ -154,18 +156,40 @@ class VoterCommandsTest {
         Ran needless = admin("force-recover", directoryOfGroup, "--yes-i-lose-data=g");
         assertThat(needless.code()).isEqualTo(Admin.REFUSED);
         assertThat(needless.err()).contains("is in the in-sync set");
-        done("log", "dump", directoryOfGroup);
+        done(PageCommand.of(RUNBOOK, "log verify").local("COPY/GROUP", directoryOfGroup));
+        done(PageCommand.of(RUNBOOK, "log dump DIRECTORY").local("DIRECTORY", directoryOfGroup, "…", "2"));
         Files.move(data.resolve("g"), directory.resolve("lost"));
-        done("archive", "list", "--store", archive);
-        Ran restored = done(
-                "archive", "restore", "--store", archive, "--group", "g", "--to", data + "", "--yes-i-lose-data=g");
+        for (String command : List.of("archive list", "archive verify")) {
+            done(PageCommand.of("operations/archive.md", command + " --store")
+                    .local("file:/mnt/backup/orders", archive, "orders", "g"));
+        }
+        Ran restored = Ran.command(
+                "g\n",
+                PageCommand.of("operations/archive.md", "archive restore --store")
+                        .local(
+                                "file:/mnt/backup/orders",
+                                archive,
+                                "orders",
+                                "g",
+                                "orders-1",
+                                "a",
+                                "/var/lib/orders",
+                                data.toString(),
+                                "orders-1=host1:7101,orders-2=host2:7101,orders-3=host3:7101",
+                                voters));
+        assertThat(restored.code()).as(restored.err()).isEqualTo(Admin.OK);
+        assertThat(restored.err() + restored.out()).doesNotContain("ZooKeeper", "--zookeeper");
         assertThat(restored.out()).contains("index: " + last);
         nodes.remove("a").close();
         assertThat(submit(join("a", archived(data, archive)))).isEqualTo(6);
 
         nodes.remove("a").close();
         nodes.put("a", TestNodes.witness("a", voters, data));
-        assertThat(done("group", "forget", "g", "--yes-i-lose-data=g").err())
+        Ran forgotten =
+                Ran.command("g\n", PageCommand.of(RUNBOOK, "group forget").local("orders", "g", "…", voters));
+        assertThat(forgotten.code()).as(forgotten.err()).isEqualTo(Admin.OK);
+        assertThat(forgotten.err())
+                .doesNotContain("ZooKeeper", "--zookeeper")
                 .contains("This removes group g from the voters");
         assertThat(done("force-recover", directoryOfGroup, "--store-was-lost", "--yes-i-lose-data=g")
                         .out())

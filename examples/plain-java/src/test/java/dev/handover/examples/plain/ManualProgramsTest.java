@@ -3,6 +3,8 @@ package dev.handover.examples.plain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.ProjectFiles;
+import dev.handover.harness.Program;
+import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.URI;
@@ -18,9 +20,10 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The whole programs in the manual compile. */
+/** The whole programs in the manual compile, and those that end by themselves are run. */
 class ManualProgramsTest {
     private static final Pattern CODE = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL);
     private static final Pattern MAIN_CLASS =
@@ -33,7 +36,7 @@ class ManualProgramsTest {
 
     @ParameterizedTest
     @MethodSource("programs")
-    void shouldCompile(Program program) {
+    void shouldCompile(Listing program) {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter errors = new StringWriter();
         String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
@@ -45,21 +48,37 @@ class ManualProgramsTest {
         assertThat(compiled).as(errors.toString()).isTrue();
     }
 
-    static List<Program> programs() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"guides/commands-and-reads.md, '(?ms)^1$.*^6$'", "guides/partitions.md, '(?m)^1 in '"})
+    void shouldPrintWhatThePageSays(String page, String printed) {
+        Listing program = programs(ProjectFiles.ROOT.resolve("docs").resolve(page))
+                .findFirst()
+                .orElseThrow();
+        shouldCompile(program);
+        String classPath = classes + File.pathSeparator + System.getProperty("java.class.path");
+
+        String output = Program.java("-cp", classPath, Listing.className(program.code()))
+                .in(classes)
+                .succeed();
+
+        assertThat(output).containsPattern(printed);
+    }
+
+    static List<Listing> programs() throws IOException {
         try (Stream<Path> docs = Files.walk(ProjectFiles.ROOT.resolve("docs"))) {
-            List<Program> programs = Stream.concat(Stream.of(ProjectFiles.ROOT.resolve("README.md")), docs)
+            List<Listing> programs = Stream.concat(Stream.of(ProjectFiles.ROOT.resolve("README.md")), docs)
                     .filter(page -> page.toString().endsWith(".md"))
                     .sorted()
                     .flatMap(ManualProgramsTest::programs)
                     .toList();
             assertThat(programs)
-                    .extracting(Program::page)
+                    .extracting(Listing::page)
                     .contains("README.md", "commands-and-reads.md", "jobs.md", "plain-java.md");
             return programs;
         }
     }
 
-    private static Stream<Program> programs(Path page) {
+    private static Stream<Listing> programs(Path page) {
         try {
             List<String> codes = CODE.matcher(Files.readString(page))
                     .results()
@@ -71,17 +90,17 @@ class ManualProgramsTest {
                     .toList();
             return codes.stream()
                     .filter(code -> MAIN_CLASS.matcher(code).find())
-                    .map(code -> new Program(page.getFileName().toString(), code, others));
+                    .map(code -> new Listing(page.getFileName().toString(), code, others));
         } catch (IOException e) {
             throw new AssertionError(page + " cannot be read", e);
         }
     }
 
     /** @param others further files of the page, which the program may use */
-    record Program(String page, String code, List<String> others) {
+    record Listing(String page, String code, List<String> others) {
         List<JavaFileObject> sources() {
             return Stream.concat(Stream.of(code), others.stream().filter(other -> code.contains(className(other))))
-                    .<JavaFileObject>map(Program::source)
+                    .<JavaFileObject>map(Listing::source)
                     .toList();
         }
 
