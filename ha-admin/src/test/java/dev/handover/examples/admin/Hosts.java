@@ -229,7 +229,7 @@ final class Hosts implements AutoCloseable {
             String[] words = PageCommand.of("operations/runbook.md", "recover a=")
                     .local("a=/var/lib/orders", "a=" + data("a"), "a=host1:7101,b=host2:7101,c=host3:7101", voters);
             return Stream.concat(Stream.of(words), Stream.of("--node-cluster", CLUSTER))
-                    .toList();
+                    .collect(Collectors.toCollection(ArrayList::new));
         }
         List<String> command = new ArrayList<>(List.of(name));
         command.addAll(List.of("a=" + data("a"), "--node-cluster", CLUSTER));
