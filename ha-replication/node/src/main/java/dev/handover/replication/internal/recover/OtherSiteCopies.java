@@ -5,6 +5,7 @@ import dev.handover.NodeId;
 import dev.handover.replication.admin.AdminClient;
 import dev.handover.replication.admin.AdminRefusedException;
 import dev.handover.replication.protocol.Message.AdminVerb;
+import dev.handover.replication.site.Turns;
 import dev.handover.replication.transport.Transport;
 import java.io.Closeable;
 import java.io.IOException;
@@ -42,11 +43,10 @@ final class OtherSiteCopies implements Closeable {
         for (NodeId node : List.copyOf(answering)) {
             try {
                 Map<String, String> status = client.ask(node, group, AdminVerb.STATUS, "");
-                all.add(new Found(
-                        node,
-                        "LEADER".equals(status.get("role")) && "leads".equals(status.get("site")),
-                        Long.parseLong(status.getOrDefault("epoch", "0")),
-                        Long.parseLong(status.getOrDefault("lastIndex", "0"))));
+                long epoch = Long.parseLong(status.getOrDefault("epoch", "0"));
+                // Not the field "site": it lags behind a take-over, and is "blocked" on a leading site, too.
+                boolean leads = "LEADER".equals(status.get("role")) && !Turns.isFollowing(epoch);
+                all.add(new Found(node, leads, epoch, Long.parseLong(status.getOrDefault("lastIndex", "0"))));
             } catch (AdminRefusedException e) {
                 continue; // it has not joined this group
             } catch (IOException e) {
