@@ -26,10 +26,10 @@ final class Commands {
     private static final String ADDRESSES = "ADDRESSES";
 
     private static final CommandOption STOPPED =
-            word(DIRECTORY, "that of one group on one node, whose process is stopped (the one with 'log' in it)");
+            word(DIRECTORY, "directory of one group on a stopped node; it contains 'log'");
     private static final CommandOption ANY_GROUP = of("--group", NAME, "only this group; default: all");
     private static final CommandOption GROUP = required("--group", NAME, "name of the group");
-    private static final CommandOption BY = of("--by", NAME, "who asks for it, for the records; default: the user");
+    private static final CommandOption BY = of("--by", NAME, "your name, for the records; default: the user");
     private static final CommandOption DIAL = of(
             "--dial",
             ADDRESSES,
@@ -47,19 +47,28 @@ final class Commands {
     private static final CommandOption SETTINGS = of(
             Settings.OPTION,
             "FILE",
-            "lines such as address=HOST:PORT, for the options about the cluster, and for credentials; default: "
+            "file with cluster options and credentials, in lines such as address=HOST:PORT; "
+                    + "default: "
                     + Settings.VARIABLE + ", or ~/" + Settings.DEFAULT_FILE + ". See 'settings --help'");
 
     /** Where the configuration of groups is, through which the nodes are found, and how they are asked. */
-    private static final List<CommandOption> CLUSTER = List.of(
+    static final List<CommandOption> CLUSTER = List.of(
             of(
                     Locator.OPTION,
                     "HOST:PORT",
-                    "any node, which names its voters or ZooKeeper; of several, the first that answers. Either this,"
-                            + " --database, --voters or --zookeeper"),
-            of(Database.OPTION, "URL", "JDBC URL of the database, if the nodes keep the configuration there"),
-            of("--voters", "LIST", "the voters, as in the settings of the nodes: a=HOST:PORT,b=HOST:PORT,c=HOST:PORT"),
-            of("--zookeeper", "SERVERS", "HOST:PORT[,...][/CHROOT] of ZooKeeper"),
+                    "peer port of any node, or a list of them. The first node that answers names its "
+                            + "voters or ZooKeeper. Give one of --address, --database, --voters and --zookeeper"),
+            of(
+                    Database.OPTION,
+                    "URL",
+                    "JDBC URL, if the database is the configuration store. Credentials are settings, and "
+                            + "not part of the URL"),
+            of(
+                    "--voters",
+                    "LIST",
+                    "the voters, as in the settings of the nodes: a=HOST:PORT,b=HOST:PORT,c=HOST:PORT. "
+                            + "Needed if no node runs, or only older releases do"),
+            of("--zookeeper", "SERVERS", "the servers of ZooKeeper, as 'HOST:PORT[,...][/CHROOT]'"),
             SETTINGS,
             of(
                     "--cluster",
@@ -70,13 +79,14 @@ final class Commands {
             of(
                     "--node-cluster",
                     NAME,
-                    "with --voters or --zookeeper: what HaNode.Builder.cluster says on the nodes; default: default"),
+                    "with --voters or --zookeeper: the nodes' cluster name, from HaNode.Builder.cluster; "
+                            + "default: 'default'"),
             of(Database.DRIVER, "FILE", "jar of the JDBC driver for MariaDB or H2; that of PostgreSQL is included"),
-            of("--tls-certificate", "FILE", "where the nodes have TLS: a certificate for the name ha-admin, in PEM"),
-            of("--tls-key", "FILE", "its private key"),
+            of("--tls-certificate", "FILE", "if the nodes use TLS: a certificate for the name ha-admin, in PEM"),
+            of("--tls-key", "FILE", "the private key of that certificate"),
             of("--tls-trust", "FILE", "certificates of the authorities that have signed those of the nodes"),
             of("--tls-check", "node|host", "what the certificates of the nodes name; default: node"),
-            of("--zookeeper-trust", "FILE", "where ZooKeeper has TLS: its authorities, as .p12, .jks or .pem"),
+            of("--zookeeper-trust", "FILE", "if ZooKeeper uses TLS: its authorities, as .p12, .jks or .pem"),
             of("--zookeeper-key", "FILE", "a key store with a certificate that ZooKeeper accepts"));
 
     private static final List<CommandOption> ARCHIVE = List.of(
@@ -84,7 +94,8 @@ final class Commands {
                     Archives.OPTION,
                     "STORE",
                     "file:/mnt/backup or s3://bucket/prefix, as in the setting of the nodes; or database, for the archive of"
-                            + " disposable instances in --database; default: the one that the nodes have published"),
+                            + " disposable instances in --database; default: the one that the nodes have published. Needed while the configuration store"
+                            + " is down"),
             of(Archives.KEYS, "FILE", "for an encrypted archive: one line NAME:KEY for each key"));
 
     private static final CommandOption SEARCH =
@@ -92,7 +103,7 @@ final class Commands {
 
     private static final List<CommandOption> SHARED = all(
             List.of(
-                    of("--group", NAME, "that of the shared state; default: shared, or the only group"),
+                    of("--group", NAME, "group of the shared state; default: shared, or the only group"),
                     of("--node", NODE, "reads this node's copy, which needs no leader and may be behind")),
             CLUSTER);
 
@@ -100,7 +111,7 @@ final class Commands {
             List.of(
                     of("--prefix", "TEXT", "only names or keys that begin with it"),
                     of("--after", NAME, "the last name or key of the previous page"),
-                    of("--limit", "N", "the most items of the page; default: " + SharedCommands.USUAL_LIMIT)),
+                    of("--limit", "N", "largest number of items on the page; default: " + SharedCommands.USUAL_LIMIT)),
             SHARED);
 
     private static final String ESCAPES = "Control characters and binary parts are shown as escapes such as \\n and"
@@ -109,35 +120,37 @@ final class Commands {
     static final List<Command> ALL = List.of(
             new Command(
                     "status",
-                    "who leads, who is in sync, and what each replica is doing",
-                    "Shows the configuration as it is stored, and one line for each replica that is announced, with its role, its"
-                            + " indexes and its fault as its node reports them at this moment. A node that does not answer is"
-                            + " listed with the reason. Then the problems, if there are any: a leader that does not answer or"
-                            + " does not serve, an in-sync replica that does not answer, a replica that has stopped itself, too"
-                            + " few in sync for writes, a voter that does not answer, and a store that is behind its nodes. What lasts less than a second,"
-                            + " as a failover does, is not a problem.",
+                    "shows the leaders, the in-sync replicas, the problems and the verdict",
+                    "Each replica has a line with its role, indexes and fault, or the reason why its node"
+                            + " does not answer. 'missing' lists the nodes that have started with a group and are "
+                            + "not in sync, or have no current copy on a following site. 'problems' lists what has "
+                            + "lasted for a second: a leader that does not serve, an in-sync replica or voter that "
+                            + "does not answer, a replica that has stopped itself, too few in-sync replicas, a "
+                            + "configuration store or second site that is behind, and wrong clocks. Problems give "
+                            + "exit code 4. The verdict can be Critical without them, so scripts should read "
+                            + "'verdict.state' from --json.",
                     all(List.of(ANY_GROUP), CLUSTER)),
             new Command(
                     "config show",
-                    "the group's configuration as it is stored",
+                    "shows the stored configuration of a group",
                     "Asks the configuration store only.",
                     all(List.of(GROUP), CLUSTER)),
             new Command(
                     "proofs",
-                    "which failures the application has survived, how fast, and when last",
+                    "shows which failures the application has survived, how fast, and when last",
                     "Asks the configuration store only, where the nodes record each failover. Keep the checkpoint elsewhere: it shows later"
                             + " whether the records were changed.",
                     CLUSTER),
             new Command(
                     "risks",
-                    "what would hurt if something failed now, the worst first, each with its remedy",
+                    "lists the risks of the cluster with their remedies, the worst first",
                     "Asks the configuration store only, where each node publishes a profile of itself. Exit code 4 says that"
                             + " there is a critical risk or a warning, or that no node runs; notices alone give 0.",
                     CLUSTER),
             new Command(
                     "plan",
                     "writes the recovery plan of the cluster to stdout, in Markdown",
-                    "What runs where, what each failure does, and the commands of each recovery with the names and"
+                    "The plan says what runs where and what each failure does. It has the commands of each recovery with the names and"
                             + " places of this cluster. It begins with the verdict of 'status'. Keep"
                             + " the plan outside the"
                             + " cluster.",
@@ -148,7 +161,7 @@ final class Commands {
                                             "COMMAND",
                                             "starts the application on a host; copied into the plan, with the id of"
                                                     + " each node in place of {node}"),
-                                    of("--stop", "COMMAND", "stops it, in the same way")),
+                                    of("--stop", "COMMAND", "stops the application on a host; copied like --start")),
                             CLUSTER)),
             new Command(
                     "evidence export",
@@ -156,20 +169,22 @@ final class Commands {
                     "Asks the configuration store only, or reads a file. Writes one JSON object in each line, in the form that 'evidence verify' checks.",
                     all(
                             List.of(
-                                    word("[FILE]", "that of an election, or an earlier export; instead of a cluster"),
+                                    word(
+                                            "[FILE]",
+                                            "the records of an election, or an earlier export, to read instead of a cluster"),
                                     flag("--csv", "a table for people instead, which cannot be checked later")),
                             CLUSTER)),
             new Command(
                     "evidence verify",
                     "finds the first record of an export that was changed, removed, moved or cut off",
-                    "Needs no cluster. Exit code 4 says that there is one, or that the file has no records.",
+                    "Needs no cluster. Exit code 4 says that there is such a record, or that the file has no records.",
                     List.of(
                             word("FILE", "an export"),
                             of(
                                     "--checkpoint",
                                     "TEXT|FILE",
-                                    "what was known of the newest record then, as the log or 'proofs' has it; or a file with"
-                                            + " any number of checkpoints, such as a log. Without it, a cut end is not found"),
+                                    "a checkpoint from the log or from 'proofs', or a file that contains checkpoints, "
+                                            + "such as a log. Without it, missing records at the end are not noticed"),
                             of("--key", "FILE", "public keys of the nodes, in PEM: checks the signatures"))),
             new Command(
                     "drill",
@@ -183,10 +198,9 @@ final class Commands {
                                     of(
                                             "--kind",
                                             CommandOption.KIND,
-                                            "hand-over (the default) transfers the leadership, as a deployment does. isolate cuts"
-                                                    + " the leader's connections to the other nodes for some seconds. exit ends"
-                                                    + " the leader's process as if it was killed; only where it is restarted (a"
-                                                    + " setting)"),
+                                            "'hand-over' (the default) transfers the leadership, as a deployment does. 'isolate' cuts"
+                                                    + " the leader's connections to the other nodes for some seconds. 'exit' ends"
+                                                    + " the leader's process as if it was killed; it needs the drill setting 'supervised'"),
                                     flag("--dry-run", "says what it would do, and why it would be refused"),
                                     BY),
                             CLUSTER)),
@@ -221,7 +235,7 @@ final class Commands {
                             CLUSTER)),
             new Command(
                     "site status",
-                    "which site leads each group, and how old the copy on the other one is",
+                    "shows which site leads each group, and how old the copy on the other one is",
                     "Asks the nodes of one site. Exit code 4 says that nothing is being copied, or a person has to act.",
                     all(List.of(ANY_GROUP), CLUSTER)),
             new Command(
@@ -252,45 +266,44 @@ final class Commands {
             new Command(
                     "transfer",
                     "gives the leadership to another node",
-                    "Asks the leader to hand over while everybody is served. Fails, and nothing has changed, if the target is not"
+                    "Callers are served during the transfer. It fails without a change if the target is not"
                             + " in sync or does not catch up in time.",
                     all(List.of(GROUP, of("--to", NODE, "the next leader; default: the best node")), CLUSTER)),
             new Command(
                     "drain",
                     "gives away the leadership of all groups that a node leads",
                     "For a planned restart: each group is transferred to the best other node while callers are served, and the"
-                            + " node is given no leadership until it is restarted or resumed. Shows for each of its groups who"
-                            + " leads it now, and why one could not be given away within 10 s.",
+                            + " node is given no leadership until it is restarted or resumed. Shows the new leader of each group, or why it could not be transferred within 10 s.",
                     all(
                             List.of(word(NODE, "the node to drain"), flag("--resume", "lets the node lead again")),
                             CLUSTER)),
             new Command(
                     "snapshot",
                     "has a node take a snapshot now",
-                    "The log before it can be dropped afterwards. Answers when it is on the disk.",
+                    "Answers when the snapshot is on the disk. The log before it can then be deleted.",
                     all(List.of(GROUP, required("--node", NODE, "the node that takes it")), CLUSTER)),
             new Command(
                     "member remove",
                     "keeps a node out of a group until it is admitted again",
-                    "Asks the leader. The node may run, or be dead for long. It is refused for the leader itself (transfer"
+                    "Asks the leader. The node may be running or stopped. It is refused for the leader itself (transfer"
                             + " first), for a node that has never started with the group, and if fewer than minInSync replicas"
                             + " would be left in sync. Afterwards stop the node and delete the group's directory, but not"
-                            + " _voter or other groups; while it runs it tells its callers that it was removed.",
+                            + " _voter or other groups. Until then, its callers get the answer that it was removed.",
                     all(List.of(GROUP, required("--node", NODE, "the node to remove")), CLUSTER)),
             new Command(
                     "member admit",
                     "lets a node in again that was removed",
-                    "Asks the leader. It is refused for a node that was not removed: that one may come as it is.",
+                    "Asks the leader. It is refused for a node that was not removed, because such a node can simply start.",
                     all(List.of(GROUP, required("--node", NODE, "the node to admit")), CLUSTER)),
             new Command(
                     "map list",
                     "lists the shared maps, or the entries of one",
-                    "One page, in the order of the names or keys, with the beginning of each value. " + ESCAPES,
+                    "Prints one page, in the order of the names or keys, with the beginning of each value. " + ESCAPES,
                     all(List.of(word("[MAP]", "lists its entries")), PAGE)),
             new Command(
                     "map get",
                     "prints one value of a shared map",
-                    "Exit code 1 says that there is none. With --json, it is exact: in 'value' if it is UTF-8, and"
+                    "Exit code 1 says that the key has no value. With --json, the value is exact: in 'value' if it is UTF-8, and"
                             + " otherwise in 'hex'. " + ESCAPES,
                     all(List.of(word("MAP", "name of the map"), word("KEY", "the key")), SHARED)),
             new Command("counter list", "lists the shared counters", "Those that are 0 are left out.", PAGE),
@@ -313,8 +326,9 @@ final class Commands {
             new Command(
                     "log dump",
                     "lists snapshots and entries",
-                    "Changes nothing. First the complete snapshots, newest first, then the entries. Of a damaged log it lists what"
-                            + " comes before the damage, and names that; the exit code is 1. With the options of a cluster,"
+                    "Changes nothing. The complete snapshots come first, with the newest at the "
+                            + "top. If the log is "
+                            + "damaged, it lists the entries before the damage, names the damage, and exits with 1. With the options of a cluster,"
                             + " entries that the group skips are marked.",
                     all(
                             List.of(
@@ -328,7 +342,8 @@ final class Commands {
             new Command(
                     "log skip",
                     "has a group skip the entry at which all of its replicas have stopped",
-                    "For when the state machine throws on one command, so that every replica stops, after each restart again. It is"
+                    "Use it when the state machine throws on one command, so that every replica stops "
+                            + "again after each restart. It is"
                             + " refused unless the in-sync replicas have stopped at this entry. Asks for the group's name; restart"
                             + " all nodes afterwards.",
                     all(
@@ -342,7 +357,7 @@ final class Commands {
                             CLUSTER)),
             new Command(
                     "recover",
-                    "the one command after a disaster: lost voters, disks or store, or rolled back volumes",
+                    "recovers a cluster after its voters, disks or configuration store were lost or " + "rolled back",
                     "Stop all nodes. Run it on each host at the same time, each with its data"
                             + " directory, or once with all"
                             + " directories. It compares them with the archive and the second site,"
@@ -355,10 +370,9 @@ final class Commands {
             new Command(
                     "force-recover",
                     "begins a new history with this stopped node's log; 'recover' is simpler",
-                    "For when the in-sync replicas are lost for good: all, or all but one that waits for another. Says what may be lost"
-                            + " and asks for the group's name. It"
-                            + " refuses when the situation does not call for it. Done once more, it finishes what was begun, or"
-                            + " says that it is done already.",
+                    "Use it when all in-sync replicas are lost for good, or all but one that waits for "
+                            + "another. Says what may be lost"
+                            + " and asks for the group's name. It refuses if no recovery is needed. If it was interrupted, run it again.",
                     all(
                             List.of(
                                     STOPPED,
@@ -378,7 +392,7 @@ final class Commands {
                             CLUSTER)),
             new Command(
                     "archive list",
-                    "what can be restored from an archive",
+                    "shows what can be restored from an archive",
                     "Shows each history with the states that can be restored. Between two ranges are entries that were never"
                             + " archived. Also names the keys of an encrypted archive, and the history that 'archive restore'"
                             + " takes by default: the one that the configuration store names, or else the one that began last.",
@@ -426,8 +440,8 @@ final class Commands {
             new Command(
                     "group forget",
                     "removes a group from the configuration store, so that it can start empty",
-                    "For when the data directories of all its replicas are gone: the store still names those that hold everything,"
-                            + " and waits for them. Removes the configuration and the boot records and says which. Asks for the"
+                    "Use it when the data directories of all replicas are gone, and the group still waits"
+                            + " for them. Removes the configuration and the boot records, and lists them. Asks for the"
                             + " group's name. It refuses while a node of the group runs. A data directory that is left cannot be"
                             + " used any more.",
                     all(List.of(word("GROUP", "name of the group"), DIAL, SITE_LOST, CONFIRMATION), CLUSTER)),
@@ -445,10 +459,10 @@ final class Commands {
                     all(all(RecoverOptions.HOSTS, List.of(NEW_STORE)), CLUSTER)),
             new Command(
                     "store copy",
-                    "does the same through running witnesses; 'store move' is simpler",
-                    "Stop all nodes. If one store is voters: for each voter, start a witness with the id and the data directory of its node, so that they"
-                            + " answer: java -cp 'app/lib/*' dev.handover.netty.Witness a 0.0.0.0:7101 LIST DIRECTORY"
-                            + " --new-store. Run this command with the options of both stores, stop the witnesses, and start the"
+                    "moves a stopped cluster to another store through witnesses; 'store move' is simpler",
+                    "Stop all nodes. If one store is voters, start a witness for each voter, with the id and the data "
+                            + "directory of its node: 'java -cp \"app/lib/*\" dev.handover.netty.Witness a 0.0.0.0:7101 LIST "
+                            + "DIRECTORY --new-store'. Run this command with the options of both stores, stop the witnesses, and start the"
                             + " nodes with the new setting. Their data stays as it is. It copies configurations, boot counters"
                             + " and records. It refuses while a node runs with a group, and if the new place has other groups."
                             + " Then it marks the old place, where no node can continue any more. If it was interrupted, run it"
@@ -458,17 +472,19 @@ final class Commands {
             new Command(
                     "settings",
                     "shows the settings that apply, and where each one comes from",
-                    "Each option below is also a variable (HA_ADMIN_TLS_KEY) and a line in the file (tls-key=FILE)."
-                            + " Options override variables, and variables override the file. address, database, voters"
-                            + " and zookeeper count as one setting, together with the cluster names beside them."
-                            + " Credentials are no options: database-username, database-password, zookeeper-username,"
-                            + " zookeeper-password, zookeeper-trust-password and zookeeper-key-password.",
+                    "Each option of this command is also a variable (HA_ADMIN_TLS_KEY) and a line in the "
+                            + "file of --settings (tls-key=FILE). Paths in the file are relative to it."
+                            + " Options override variables, and variables override the file. 'address', 'database', 'voters' and 'zookeeper' count as one setting, together with the cluster names beside them."
+                            + " Credentials can only be variables or lines: database-username, database-password, "
+                            + "zookeeper-username, zookeeper-password, zookeeper-trust-password and "
+                            + "zookeeper-key-password. The variables of the first four may also begin with "
+                            + "HANDOVER_. Make a file with credentials readable only for its owner.",
                     all(CLUSTER, ARCHIVE)),
             new Command(
                     COMPLETION,
                     "prints a script that completes commands and options in bash and zsh",
                     "The script completes the command 'ha-admin', for instance an alias of 'java -jar /opt/ha-admin.jar'. Run it in"
-                            + " the shell: source <(ha-admin completion)",
+                            + " the shell: 'source <(ha-admin completion)'.",
                     List.of()));
 
     private Commands() {}

@@ -17,9 +17,8 @@ final class Usage {
     private static final String TOOL = "java -jar ha-admin.jar";
     private static final int WIDTH = 110;
     private static final int INDENT = 8;
-    private static final String OUTPUT =
-            "Answers go to stdout, the rest to stderr. With --json, stdout has exactly one JSON"
-                    + " document, also for a failure: then it has the fields error, kind and exitCode.";
+    static final String OUTPUT = "Answers go to stdout, the rest to stderr. With --json, stdout has exactly one JSON"
+            + " document, also for a failure: then it has the fields error, kind and exitCode.";
 
     /** Every command accepts all options, before and after its name, so that an alias can have some. */
     private static final Map<String, CommandOption> OPTIONS = new LinkedHashMap<>();

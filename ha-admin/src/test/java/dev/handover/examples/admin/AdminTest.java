@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.ProjectFiles;
 import dev.handover.ReplicaId;
 import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
@@ -109,18 +108,6 @@ class AdminTest {
         assertThat(run("", "log", "verify", directory.resolve("none").toString()))
                 .isEqualTo(Admin.FAILED);
         assertThat(err).contains("is no directory");
-    }
-
-    @Test
-    void shouldListEveryCommandInTheManual() throws Exception {
-        String manual = ProjectFiles.page("monitoring.md");
-        String table = manual.substring(manual.indexOf("| command | effect |"), manual.indexOf("The tool dials"));
-        assertThat(Commands.ALL)
-                .extracting(Command::name)
-                .contains("archive restore", "drills allow", "evidence verify");
-        for (Command command : Commands.ALL) {
-            assertThat(table).containsPattern("`" + command.name() + "[ `]");
-        }
     }
 
     @Test
