@@ -13,10 +13,10 @@ import org.springframework.util.unit.DataSize;
 /**
  * Caches that all instances share.
  *
- * @param enabled Whether the caches of @Cacheable are shared. The application has @EnableCaching, no CacheManager of
- *     its own, and no spring.cache.type.
- * @param maxSize Memory for each cache on each instance, beyond which its oldest entries are evicted; 32 MB by default.
- * @param timeToLive Time after which an entry is removed; 0 or not set for none. Entries outlive restarts.
+ * @param enabled Whether the caches of @Cacheable are shared. The application needs @EnableCaching, and must not have
+ *     its own CacheManager or set spring.cache.type.
+ * @param maxSize Memory for each cache on each instance, beyond which its oldest entries are evicted. Default: 32MB.
+ * @param timeToLive Time after which an entry is removed; 0 for never. Entries outlive restarts. Default: never.
  * @param caches Settings of single caches, by their names: handover.cache.caches.NAME.max-size and time-to-live.
  */
 public record CacheProperties(
@@ -33,8 +33,9 @@ public record CacheProperties(
     /**
      * Settings of one cache.
      *
-     * @param maxSize Its size; handover.cache.max-size by default.
-     * @param timeToLive That of its entries, or 0 for none; handover.cache.time-to-live by default.
+     * @param maxSize Memory for the cache with this name. Default: handover.cache.max-size.
+     * @param timeToLive Time after which an entry of this cache is removed; 0 for never. Default:
+     *     handover.cache.time-to-live.
      */
     public record Single(@Nullable DataSize maxSize, @Nullable Duration timeToLive) {}
 

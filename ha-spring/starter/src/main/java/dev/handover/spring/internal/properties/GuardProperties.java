@@ -18,13 +18,14 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Settings of a guard, {@code handover.guards.NAME}. What is not set has the default of {@link GuardBuilder}.
  *
- * @param timeLimit Time after which a call is given up; 2 s by default, 0 for no limit. Too short: slow answers are
- *     lost; too long: calls that no caller needs any longer hold permits.
+ * @param timeLimit Time after which a call is given up; 0 for no limit. If it is too short, slow answers are lost. If
+ *     it is too long, calls that are no longer needed hold permits. Default: 2s.
  * @param interrupts Whether a call that is given up is cancelled, or its thread interrupted.
- * @param controlReserve Number of calls of control traffic that are allowed when the bulkhead is full; 2 by default, 0
- *     for none.
+ * @param controlReserve Number of calls of control traffic that are allowed when the bulkhead is full; 0 for none.
+ *     Default: 2.
  * @param critical Whether the instance is not ready while the service is down.
- * @param neededFor What stops working without the service, in addition to the methods that are annotated.
+ * @param neededFor What stops working without the service, in addition to the methods that are annotated. Default:
+ *     none.
  * @param circuitBreaker Refuses calls while too many fail or are slow.
  * @param bulkhead Limits concurrent calls.
  * @param retry Repeats calls. Off unless max-attempts is set.
@@ -47,14 +48,16 @@ public record GuardProperties(
     /**
      * The circuit breaker.
      *
-     * @param enabled Whether there is one.
-     * @param failureRateThreshold Percentage of failed calls at which it opens; 50 by default.
-     * @param slowCallRateThreshold Percentage of slow calls at which it opens; 80 by default.
-     * @param slowCallDurationThreshold Duration from which a call is slow; the time limit by default.
-     * @param slidingWindowSize Number of last calls that count; 50 by default.
-     * @param minimumNumberOfCalls Number of calls before it can open; 10 by default, or the window if that is smaller.
-     * @param permittedNumberOfCallsInHalfOpenState Number of probes after it was open; 3 by default.
-     * @param waitDurationInOpenState How long it stays open. By default 1 s, then twice as long each time, up to 30 s.
+     * @param enabled Whether the guard has a circuit breaker, which refuses calls while too many fail or are slow.
+     * @param failureRateThreshold Percentage of failed calls at which the breaker opens. Default: 50.
+     * @param slowCallRateThreshold Percentage of slow calls at which the breaker opens. Default: 80.
+     * @param slowCallDurationThreshold Duration from which a call is slow. Default: the time limit.
+     * @param slidingWindowSize Number of recent calls from which the rates are computed. Default: 50.
+     * @param minimumNumberOfCalls Number of calls before the breaker can open. Default: 10, or the window's size if
+     *     that is smaller.
+     * @param permittedNumberOfCallsInHalfOpenState Number of trial calls after the breaker was open. Default: 3.
+     * @param waitDurationInOpenState How long the breaker stays open. Default: 1s, then twice as long each time, up to
+     *     30s.
      */
     record CircuitBreaker(
             @DefaultValue("true") boolean enabled,
@@ -82,8 +85,8 @@ public record GuardProperties(
     /**
      * The bulkhead.
      *
-     * @param enabled Whether there is one.
-     * @param maxConcurrentCalls A fixed limit. By default the limit is adaptive.
+     * @param enabled Whether the guard has a bulkhead, which limits concurrent calls.
+     * @param maxConcurrentCalls A fixed limit of concurrent calls, instead of the adaptive one. Default: none.
      * @param adaptive The adaptive limit.
      */
     record Bulkhead(
@@ -92,12 +95,12 @@ public record GuardProperties(
     /**
      * A limit that adapts to the latency of the calls.
      *
-     * @param initial Limit at the start; 20 by default, within min and max.
-     * @param min Smallest limit; 4 by default.
-     * @param max Largest limit; 200 by default.
-     * @param window Time between two changes; 100 ms by default.
+     * @param initial Adaptive limit of concurrent calls at the start. Default: 20, within min and max.
+     * @param min Smallest adaptive limit. Default: 4.
+     * @param max Largest adaptive limit. Default: 200.
+     * @param window Time between two changes of the adaptive limit. Default: 100ms.
      * @param tolerance Latency up to which calls are not considered to wait for each other, as a multiple of the
-     *     long-term latency; 1.5 by default.
+     *     long-term latency. Default: 1.5.
      */
     record Adaptive(
             @Nullable Integer initial,
@@ -121,9 +124,10 @@ public record GuardProperties(
     /**
      * Retries of at most one in ten calls.
      *
-     * @param maxAttempts Number of attempts including the first one, from 2 to 10. No retries by default.
-     * @param waitDuration Wait before the second attempt, doubled before each further one; 50 ms by default.
-     * @param maxWaitDuration Longest wait; 2 s by default, or wait-duration if that is longer.
+     * @param maxAttempts Number of attempts including the first one, from 2 to 10. At most one in ten calls is retried.
+     *     Default: no retries.
+     * @param waitDuration Wait before the second attempt, doubled before each further one. Default: 50ms.
+     * @param maxWaitDuration Longest wait between two attempts. Default: 2s, or wait-duration if that is longer.
      */
     record Retry(@Nullable Integer maxAttempts, @Nullable Duration waitDuration, @Nullable Duration maxWaitDuration) {
         private Optional<RetrySettings> settings(String key) {

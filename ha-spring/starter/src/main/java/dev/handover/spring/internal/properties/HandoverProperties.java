@@ -27,92 +27,102 @@ import org.springframework.util.unit.DataSize;
  * that each default exists once. Unknown properties are an error. Values are checked when they are bound; whether a
  * required one is missing is checked when a bean needs it.
  *
- * @param store Where the configuration of the groups is kept. DATABASE: in the application's DataSource, for instances
- *     without fixed names and disks. VOTERS and ZOOKEEPER need handover.voters or handover.zookeeper, which also select
- *     them when this is not set.
- * @param nodeId Name of this process. It must be unique in the cluster and stay the same after a restart. Required with
- *     a data directory, unless the application has its own HaNode.
+ * <p>The descriptions are shown in editors and in {@code docs/reference/properties.md}. They are plain text, and end
+ * with the default unless an annotation has it.
+ *
+ * @param store The configuration store. 'database' uses the application's DataSource, and suits instances without fixed
+ *     names and disks. The other two need handover.voters or the properties below handover.zookeeper. Default: 'voters'
+ *     or 'zookeeper', whichever has properties.
+ * @param nodeId Name of this node. It must be unique in the cluster and stay the same after a restart. Required with a
+ *     data directory, unless the application has its own HaNode. Default: generated for a disposable instance; 'local'
+ *     with the voters 'self' or the embedded ZooKeeper.
  * @param dataDirectory Directory of the logs, which no other process may use at the same time. With the database as
- *     store, an instance without one is disposable. Otherwise required, unless the application has its own HaNode.
- * @param temporaryDirectory Directory below which a disposable instance keeps its logs until it stops; java.io.tmpdir
- *     by default.
- * @param storeLease How long disposable instances serve while the database does not answer; 30 s by default. When all
- *     of them were killed, new ones wait for a little longer than that.
- * @param cluster Name of the cluster, and of the znode that contains its data. Clusters that share a database or a
- *     ZooKeeper need different names, and all nodes of a cluster the same. With the database, the default is
- *     spring.application.name. Otherwise the cluster is 'default' and the znode 'handover'.
- * @param voters Nodes that keep the configuration of the groups, so that no other service is needed: 'self' for
- *     development, or three or five as name=host:port, such as a=10.0.0.1:7101,b=10.0.0.2:7101,c=10.0.0.3:7101. The
- *     same on every node, also on those that are not named.
- * @param commandTimeout Timeout of commands and reads; 5 s by default. Too small: a failover that callers would not
- *     have noticed becomes an error; too big: callers wait although there will be no answer.
- * @param failureTimeout Time without a message after which a node is considered dead; 500 ms by default. It matters for
- *     hosts that vanish, because the end of a process is noticed immediately. Too small: garbage collections cause
- *     failovers; too big: a vanished host interrupts writes for that long.
- * @param minInSync Least number of in-sync replicas; with fewer, writes are refused. 1 by default. The value of an
- *     existing group is raised to it, but never lowered.
- * @param spare Number of in-sync replicas that a write does not wait for, in groups of three and more: 0 or 1. By
- *     default 1, and 0 for groups that an earlier preview has created.
- * @param replicas Number of in-sync replicas of each group; the other instances stand by. By default there is no limit,
- *     and it is 3 for instances without a data directory.
- * @param enabled Whether Handover is configured.
- * @param allowUnprotectedMethods Whether methods with @LeaderOnly and @Fenced run on every instance, and unfenced,
- *     where there is no group, election or fence, and those with @Guarded without a guard where Handover is switched
- *     off. For development and tests; by default such an application does not start.
- * @param allowUntestedSpringBoot Whether the application starts with a version of Spring Boot that is newer than those
- *     with which Handover was tested.
- * @param join When groups and elections are joined. READY: when the application is ready, after all its runners. START:
- *     when its context has started, so that runners can use the logs.
+ *     configuration store, an instance without one is disposable. Otherwise it is required, unless the application has
+ *     its own HaNode. Default: 'handover-data/NODE' if all voters are on this host or ZooKeeper is embedded; otherwise
+ *     none.
+ * @param temporaryDirectory Directory below which a disposable instance keeps its logs until it stops. Default:
+ *     'java.io.tmpdir'.
+ * @param storeLease How long disposable instances serve while the database does not answer. When all of them were
+ *     killed, new ones wait for a little longer than that. Default: 30s.
+ * @param cluster Name of the cluster. All its nodes need the same name, and clusters that share a database or a
+ *     ZooKeeper need different names. In ZooKeeper, it also names the cluster's znode. Default: spring.application.name
+ *     with the database; otherwise 'default', with the znode 'handover'.
+ * @param voters Nodes that act as the configuration store, so that no other service is needed. Use 'self' for
+ *     development, or list three or five, such as 'a=10.0.0.1:7101,b=10.0.0.2:7101,c=10.0.0.3:7101'. Every node needs
+ *     the same list, even if it is not a voter. See docs/operations/voters.md. Default: none.
+ * @param commandTimeout Timeout of commands and reads. If it is too short, callers get errors during a failover. If it
+ *     is too long, they wait although no answer will come. Default: 5s.
+ * @param failureTimeout Time without a message after which a node is considered dead. It matters for hosts that vanish,
+ *     because the end of a process is noticed immediately. If it is too short, garbage collections cause failovers. A
+ *     vanished host interrupts writes for this long. Default: 500ms.
+ * @param minInSync Least number of in-sync replicas; with fewer, writes are refused. The value of an existing group is
+ *     raised to it, but never lowered. Default: 1.
+ * @param spare Number of in-sync replicas that a write does not wait for, in groups of three and more: 0 or 1. See
+ *     docs/operations/deploy.md#a-slow-or-failed-follower. Default: 1, but 0 for groups that an earlier preview has
+ *     created.
+ * @param replicas Number of in-sync replicas of each group. The other instances stand by. See
+ *     docs/operations/upgrades.md#standbys. Default: no limit, but 3 for instances without a data directory.
+ * @param enabled Whether Handover is switched on.
+ * @param allowUnprotectedMethods Whether the application starts although annotated methods cannot be protected. Without
+ *     a group, election or fence, methods with @LeaderOnly and @Fenced then run unfenced on every instance. With
+ *     Handover switched off, methods with @Guarded run without a guard. For development and tests.
+ * @param allowUntestedSpringBoot Whether the application starts with a Spring Boot that is newer than the versions with
+ *     which Handover was tested. A version older than 3.5 is always refused.
+ * @param join When groups and elections are joined. 'ready' waits until all runners of the application have run.
+ *     'start' joins when the context has started, so that runners can use the logs.
  * @param handOverTimeout How long a stop waits until another instance leads.
  * @param stopDelay How long the web server continues after the leadership was transferred, before it begins to drain.
  *     Choose a little more than load balancers take to notice that this instance is no longer ready.
  * @param readiness Whether the application is ready only after it has caught up with its groups, and no longer when a
  *     replica has stopped itself.
- * @param groups Group of a StateMachine bean, by the bean's name. Takes precedence over its HandoverGroup annotation.
- * @param guards Settings of guards, by their names: handover.guards.NAME.time-limit, and others below circuit-breaker,
- *     bulkhead and retry.
- * @param sessionTimeout Time without a command after which the group forgets a session; 10 min by default, at least
- *     four times command-timeout. Too small: clocks that differ by that much end active sessions; too big: sessions of
- *     dead processes use memory for that long.
- * @param drainTimeout How long a stop waits, for each group, until the other replicas have everything; 2 s by default.
- * @param heartbeat Longest time between two messages of a leader; a tenth of failure-timeout by default.
+ * @param groups Group of the StateMachine bean with this name. Default: the group in the bean's @HandoverGroup.
+ * @param guards Guards protect calls to other services. NAME is the guard's name in any spelling, so 'stockservice'
+ *     configures 'Stock_Service'. See docs/guides/guards.md.
+ * @param sessionTimeout Time without a command after which the group forgets a session. It must be at least four times
+ *     handover.command-timeout. Clocks that differ by this much end active sessions. Sessions of dead processes use
+ *     memory for this long. Default: 10m.
+ * @param drainTimeout How long a stop waits, for each group, until the other replicas have everything. Default: 2s.
+ * @param heartbeat Longest time between two messages of a leader. Default: a tenth of handover.failure-timeout.
  * @param readLeases How long the leader may answer linearizable reads without asking the other replicas. This relies on
- *     clocks. Off by default.
- * @param followerReadLeases Whether followers answer linearizable reads without asking the leader; false by default.
- *     Needs read-leases. A follower that fails then stops all writes for up to that time.
- * @param learner Whether this node only follows and answers reads. It is then never in sync and never leads.
- * @param zone Zone of this node, such as a data centre or rack. Replicas in one zone are reported as a risk. None by
- *     default.
+ *     clocks. See docs/guides/commands-and-reads.md#read-leases. Default: off.
+ * @param followerReadLeases Whether followers answer linearizable reads without asking the leader. Needs
+ *     handover.read-leases. A follower that fails then stops all writes for up to that time. Default: false.
+ * @param learner Whether this node only follows and answers reads. It is then never in sync and never leads. Default:
+ *     false.
+ * @param zone Zone of this node, such as a data centre or rack. Replicas in one zone are reported as a risk. Default:
+ *     none.
  * @param host Name of the machine on which this node runs, if its virtual machine shares it with others. Replicas on
- *     one host are reported as a risk. By default, nodes on one kernel count as being on one host.
- * @param maxCommandSize Largest size of a command; 1 MB by default. Must be the same on every node.
+ *     one host are reported as a risk. Default: nodes on one kernel count as one host.
+ * @param maxCommandSize Largest size of a command. Must be the same on every node. Default: 1MB.
  * @param maxPendingCommands Largest number of commands and reads in progress, for each group; further ones are refused.
- *     16384 by default.
- * @param maxPendingSize Largest total size of these commands, for each group; 64 MB by default.
- * @param maxFeatureLevel Highest feature level of this node; the newest by default. Set it on every node to keep the
- *     way back to an older release.
+ *     Default: 16384.
+ * @param maxPendingSize Largest total size of the commands in progress, for each group. Default: 64MB.
+ * @param maxFeatureLevel Highest feature level of this node. Set it on every node to keep the way back to an older
+ *     release. See docs/operations/upgrades.md#feature-levels. Default: the newest.
  * @param transferWhenSlow Whether this node gives its leaderships to other nodes when its disk, process or network is
- *     clearly slower than theirs. True by default.
- * @param otherSite All nodes of another site that keeps a warm copy, or whose groups this site copies, as
- *     b1=host1:7101,b2=host2:7101. Set it on both sites. There is no other site when it is not set.
- * @param secondSite Whether this node is of the second site, which begins by copying. False by default.
+ *     clearly slower than theirs. See docs/operations/upgrades.md#slow-leaders. Default: true.
+ * @param otherSite All nodes of the other site, as 'b1=host1:7101,b2=host2:7101'. Set it on both sites. See
+ *     docs/operations/second-site.md. Default: none.
+ * @param secondSite Whether this node belongs to the second site, which begins by copying the first. Default: false.
  * @param recordFailovers Whether this node records the failovers of its groups, as proof of what the application
- *     survives. True by default.
- * @param continuity Targets for failovers, and the key that signs their records.
- * @param drills Drills: failovers that are caused on purpose.
- * @param snapshotSize Size of the log after which a snapshot is taken, for each group; 256 MB by default. About the
- *     size of the state is a good value.
- * @param snapshotInterval Time after which a snapshot is taken even after few changes; 1 h by default.
- * @param tracing Traces.
- * @param storage Files of the logs.
- * @param archive Continuous copy of the groups in another place.
- * @param zookeeper ZooKeeper, which has the configurations of the groups.
+ *     survives. Default: true.
+ * @param continuity Targets for failovers, and the key that signs their records. A target is the longest interruption
+ *     that a failure may cause. Use the same targets on all nodes. See docs/operations/proof.md#targets.
+ * @param drills A drill is a failover that is caused on purpose. See docs/operations/proof.md#drills.
+ * @param snapshotSize Size of the log after which a snapshot is taken, for each group. About the size of the state is a
+ *     good value. Default: 256MB.
+ * @param snapshotInterval Time after which a snapshot is taken even after few changes. Default: 1h.
+ * @param tracing Traces of commands. See docs/guides/spring.md#observations-and-traces.
+ * @param storage The files of the logs.
+ * @param archive An archive is a continuous copy of the groups in another place. See docs/operations/archive.md.
+ * @param zookeeper ZooKeeper as the configuration store. See docs/operations/zookeeper.md.
  * @param transport Connections between the nodes.
- * @param ssl TLS between the nodes, and between candidates of an election that watch each other.
- * @param election An election without a log.
- * @param cache Caches that all instances share.
+ * @param ssl TLS between the nodes, and on handover.election.fast-take-over. See docs/operations/security.md.
+ * @param election An election without a log, which needs ZooKeeper. See
+ *     docs/operations/zookeeper.md#an-election-without-a-log.
+ * @param cache Caches that all instances share. See docs/guides/sessions-and-caches.md.
  * @param serialization Java serialization of HTTP sessions and cached values.
- * @param web Answers to HTTP requests.
+ * @param web Answers to HTTP requests. See docs/guides/spring.md#http-answers.
  */
 @ConfigurationProperties(prefix = "handover", ignoreUnknownFields = false)
 public record HandoverProperties(
@@ -330,12 +340,12 @@ public record HandoverProperties(
     /**
      * What the application promises about failures. Use the same settings on all nodes.
      *
-     * @param maxProofAge How old the last proof of a failure may be. 90 days when it is not set.
+     * @param maxProofAge How old the last proof of a failure may be. Default: 90d.
      * @param target How long each failure may interrupt the application.
-     * @param signingKey File with the Ed25519 key (PEM) that signs this node's records of failovers. They are not
-     *     signed when it is not set.
+     * @param signingKey File with the Ed25519 key (PEM) that signs this node's records of failovers. Default: none, so
+     *     records are not signed.
      * @param availability Percentage of minutes in which no caller may wait longer than the shortest target, such as
-     *     99.9. There is no error budget of good minutes when it is not set.
+     *     99.9. Default: none, so minutes have no error budget.
      */
     public record Continuity(
             @Nullable Duration maxProofAge,
@@ -384,14 +394,13 @@ public record HandoverProperties(
      * The longest interruption that each failure may cause (RTO). While a target is set, each node reads through the
      * leaders of its groups once a second, to measure interruptions as callers see them.
      *
-     * @param handOver A planned hand-over, as in every deployment. No target when it is not set.
-     * @param killed The end of the leader's process. No target when it is not set.
-     * @param silent The loss of the leader's machine or network. No target when it is not set.
-     * @param stopped A leader that stops itself because of a fault. No target when it is not set.
-     * @param rebuilt How long a replica with an empty disk may take until it is in sync again. No target when it is
-     *     not set.
-     * @param storeAway Interruption while ZooKeeper does not answer. No target when it is not set.
-     * @param restored How long a restore from the archive may take. No target when it is not set.
+     * @param handOver Target for a leadership transfer, as in every deployment. Default: none.
+     * @param killed Target for the end of the leader's process. Default: none.
+     * @param silent Target for the loss of the leader's machine or network. Default: none.
+     * @param stopped Target for a leader that stops itself because of a fault. Default: none.
+     * @param rebuilt How long a replica with an empty disk may take until it is in sync again. Default: none.
+     * @param storeAway Target for the interruption while the configuration store does not answer. Default: none.
+     * @param restored How long a restore from the archive may take. Default: none.
      */
     record Target(
             @Nullable Duration handOver,
@@ -423,14 +432,13 @@ public record HandoverProperties(
     /**
      * Drills.
      *
-     * @param window When a drill by hand-over starts automatically, once a week for the whole cluster, such as
-     *     'TUE-THU 10:00-16:00 Europe/Berlin'. No drill starts automatically when it is not set.
+     * @param window When a drill with a leadership transfer starts automatically, once a week for the whole cluster,
+     *     such as 'TUE-THU 10:00-16:00 Europe/Berlin'. Default: never.
      * @param supervised Whether a supervisor, such as systemd or Kubernetes, restarts this process when it ends.
      *     Drills may end the process then.
      * @param abortAfter Time of failed reads by callers after which a drill is aborted, unless the failure has a
-     *     target. 10 s when it is not set.
-     * @param settle How long the set of in-sync nodes of a group must have been unchanged before a drill. 1 min
-     *     when it is not set.
+     *     target. Default: 10s.
+     * @param settle How long the set of in-sync nodes of a group must have been unchanged before a drill. Default: 1m.
      */
     record Drills(
             @Nullable String window,
@@ -484,8 +492,8 @@ public record HandoverProperties(
     /**
      * Files of the logs.
      *
-     * @param segmentSize Size of a segment; 64 MB by default.
-     * @param reserve Space that must stay free on the disk; 64 MB by default.
+     * @param segmentSize Size of one file of a log. Default: 64MB.
+     * @param reserve Space that must stay free on the disk. Default: 64MB.
      */
     record Storage(@Nullable DataSize segmentSize, @Nullable DataSize reserve) {
         Storage {
@@ -496,14 +504,14 @@ public record HandoverProperties(
     /**
      * Archive.
      *
-     * @param store Where the groups are archived: file:/mnt/backup, s3://bucket/prefix, or what an ArchiveStoreProvider
-     *     opens. The same on every node. When it is not set and there is no ArchiveStore bean, disposable instances use
-     *     their database, and others archive nothing.
+     * @param store Where the groups are archived: 'file:/mnt/backup', 's3://bucket/prefix', or what an
+     *     ArchiveStoreProvider opens. Use the same on every node. Default: the ArchiveStore bean. Without one,
+     *     disposable instances use their database, and others have no archive.
      * @param keys Keys that encrypt the archive, each as NAME:KEY with 32 bytes in Base64. The first one encrypts, all
-     *     of them decrypt. Not encrypted when it is not set.
-     * @param interval Longest time until a change is uploaded. 1 s when it is not set.
-     * @param retention How far back a group can be restored. 30 days when it is not set.
-     * @param backlog How much log a node keeps for the archive alone while the store is away. 4GB when it is not set.
+     *     of them decrypt. Default: no encryption.
+     * @param interval Longest time until a change is uploaded. Default: 1s.
+     * @param retention How far back a group can be restored. Default: 30d.
+     * @param backlog How much log a node keeps only for the archive, while the archive cannot be reached. Default: 4GB.
      * @param rehearse Whether the application restores its groups from the archive instead of joining them, reports how
      *     long that took and what would have been lost, and ends.
      */
@@ -518,21 +526,23 @@ public record HandoverProperties(
     /**
      * ZooKeeper.
      *
-     * @param connectString Servers as host:port, separated by commas or as a list, with an optional chroot at the end:
-     *     zk1:2181,zk2:2181/shop. For those who have a ZooKeeper; see handover.voters.
+     * @param connectString Servers as host:port, with an optional chroot at the end: 'zk1:2181,zk2:2181/shop'. Default:
+     *     none.
      * @param embedded Whether the application runs its own ZooKeeper, for development. Nothing else has to be set then.
      *     While this process is stopped, no failover is possible.
      * @param port Port of the embedded ZooKeeper on the loopback interface, for instances in other directories on this
-     *     host. By default a free one, which stays the same after a restart.
+     *     host. Default: a free one, which stays the same after a restart.
      * @param dataDirectory Data directory of the embedded ZooKeeper. Instances on this host with the same directory
-     *     share the ZooKeeper. 'handover-data/zookeeper' by default.
-     * @param sessionTimeout Time without contact after which ZooKeeper removes this process from the members; 10 s by
-     *     default. An election waits that long for a dead leader. The failover of a group does not depend on it.
+     *     share the ZooKeeper. Default: 'handover-data/zookeeper'.
+     * @param sessionTimeout Time without contact after which ZooKeeper removes this process from the members. An
+     *     election waits that long for a dead leader. The failover of a group does not depend on it. Default: 10s.
      * @param username User by which this process authenticates itself to ZooKeeper (digest scheme), for the node and
      *     for the election. All instances need the same one, and only they may then change the znodes that are created.
-     * @param password Password of that user. It goes to the server in clear text, so use TLS with it.
-     * @param acl Access list of the znodes that are created, as scheme:id:permissions of zkCli.sh, for example
-     *     x509:CN=orders-1:cdrwa. By default only the user has access, or every client if there is no user.
+     *     Default: none.
+     * @param password Password of handover.zookeeper.username. It goes to the server in clear text, so use TLS with it.
+     *     Default: none.
+     * @param acl Access list of the znodes that are created, in the form 'scheme:id:permissions' of zkCli.sh, such as
+     *     'x509:CN=orders-1:cdrwa'. Default: only the user has access, or every client if there is no user.
      * @param ssl TLS to ZooKeeper.
      */
     public record Zookeeper(
@@ -622,13 +632,14 @@ public record HandoverProperties(
      * work.
      *
      * @param path Znode of the election, such as /jobs/billing. There is a LeaderElection bean when this is set.
-     * @param candidate Name of this process in the election; node-id by default.
+     *     Default: none.
+     * @param candidate Name of this process in the election. Default: handover.node-id.
      * @param priority Candidates with a higher priority come first when the next leader is elected.
-     * @param zone Zone of this process. Candidates in the zone of the last leader come first.
+     * @param zone Zone of this process. Candidates in the zone of the last leader come first. Default: none.
      * @param fastTakeOver Address as host:port by which the other candidates notice the end of this process within
-     *     milliseconds. Port 0 selects a free one. Off by default.
+     *     milliseconds. Port 0 selects a free one. Default: off.
      * @param recordDirectory Directory in which this candidate records the failovers of the election that it sees.
-     *     Nothing is recorded when it is not set.
+     *     Default: none, so nothing is recorded.
      */
     public record Election(
             @Nullable String path,
@@ -669,16 +680,18 @@ public record HandoverProperties(
      * Addresses of this node for the other nodes.
      *
      * @param host Address or name on which this node listens. The other nodes must be able to dial it, unless
-     *     advertised-host is set. By default where handover.voters names this node, and with the database all
-     *     interfaces. Required for other nodes.
-     * @param port Port on which this node listens; 0 selects a free one. By default where handover.voters names this
-     *     node, and with the database a free one. Required for other nodes.
-     * @param advertisedHost Address that the other nodes dial, if it is another one than host: behind address
-     *     translation, or when this node listens on all interfaces.
-     * @param advertisedPort Port that the other nodes dial; by default the one on which this node listens. Needs
-     *     advertised-host.
-     * @param maxFrameSize Largest message between nodes, which must be larger than max-command-size. By default the
-     *     transport's own.
+     *     handover.transport.advertised-host is set. Required if no default applies. Default: this node's host in
+     *     handover.voters; all interfaces with the database; 127.0.0.1 if all voters are on this host or ZooKeeper is
+     *     embedded.
+     * @param port Port on which this node listens; 0 selects a free one. Required if no default applies. Default: this
+     *     node's port in handover.voters; otherwise a free one with the database, if all voters are on this host, or if
+     *     ZooKeeper is embedded.
+     * @param advertisedHost Address that the other nodes dial. Set it behind address translation, or when this node
+     *     listens on all interfaces. Default: where this node listens, or with the database the address of this host.
+     * @param advertisedPort Port that the other nodes dial. Needs handover.transport.advertised-host. Default: the port
+     *     on which this node listens.
+     * @param maxFrameSize Largest message between nodes. It must be larger than handover.max-command-size. Default:
+     *     16MB.
      */
     public record Transport(
             @Nullable String host,
@@ -728,8 +741,8 @@ public record HandoverProperties(
     /**
      * TLS between the nodes.
      *
-     * @param bundle Name of the SSL bundle with the key and certificate of this node, which names the node, and the
-     *     authorities of the other nodes. Use TLS on all nodes or on none. No TLS by default.
+     * @param bundle Name of the SSL bundle with this node's key and certificate, and the authorities of the other
+     *     nodes. The certificate names the node. Use TLS on all nodes or on none. Default: no TLS.
      */
     public record Ssl(@Nullable String bundle) {
         public Ssl {
@@ -749,7 +762,7 @@ public record HandoverProperties(
      *
      * @param bundle Name of the SSL bundle with the authority of ZooKeeper's servers, and with the key and certificate
      *     of this process, unless the servers have ssl.clientAuth=none. The connect string must name the servers'
-     *     secure port. By default no TLS, unless ZooKeeper's system properties switch it on.
+     *     secure port. Default: no TLS, unless ZooKeeper's system properties switch it on.
      */
     public record ZookeeperSsl(@Nullable String bundle) {
         public static final String KEY = "handover.zookeeper.ssl.bundle";

@@ -11,9 +11,10 @@ import org.springframework.core.env.Environment;
 /**
  * Java serialization of HTTP sessions and cached values.
  *
- * @param allowed Classes that may be stored and read, besides those of the application's packages, the JDK's values and
- *     collections, and what Spring keeps in sessions. Patterns of java.io.ObjectInputFilter, such as com.acme.Price,
- *     com.acme.* or com.acme.** with sub-packages. One that begins with ! excludes.
+ * @param allowed Further classes that may be stored and read. The application's packages, the JDK's values and
+ *     collections, and what Spring keeps in sessions need no pattern. Use patterns of java.io.ObjectInputFilter, such
+ *     as 'com.acme.Price', 'com.acme.*', or 'com.acme.**' with sub-packages. A pattern that begins with ! excludes
+ *     classes. Default: none.
  */
 public record SerializationProperties(@DefaultValue List<String> allowed) {
     public static final String ALLOWED = "handover.serialization.allowed";
