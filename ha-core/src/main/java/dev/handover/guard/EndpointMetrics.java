@@ -42,7 +42,7 @@ public final class EndpointMetrics implements MeterBinder, AutoCloseable {
                                     group,
                                     g -> status(g, number).ejected() ? 1 : 0)
                             .tags(tags)
-                            .description("1 if the endpoint is left out")
+                            .description("1 if the endpoint is ejected")
                             .register(registry));
             bound(
                     registry,
@@ -50,7 +50,7 @@ public final class EndpointMetrics implements MeterBinder, AutoCloseable {
                                     .underWay())
                             .tags(tags)
                             .baseUnit("calls")
-                            .description("calls of the group to the endpoint at this moment")
+                            .description("calls of the group to the endpoint that are in progress")
                             .register(registry));
             bound(
                     registry,
@@ -58,7 +58,7 @@ public final class EndpointMetrics implements MeterBinder, AutoCloseable {
                                     .ejections())
                             .tags(tags)
                             .baseUnit("ejections")
-                            .description("how often the endpoint was left out")
+                            .description("how often the endpoint was ejected")
                             .register(registry));
         }
     }

@@ -10,8 +10,8 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All meters that {@link HandoverMetrics} and {@link PartitionMetrics} register. {@code docs/monitoring.md} has the
- * same list.
+ * All meters that {@link HandoverMetrics} and {@link PartitionMetrics} register. {@code docs/reference/metrics.md} is
+ * generated from them.
  */
 enum HandoverMeter {
     ROLE("handover.role", "", "1 if the replica has this role, else 0", "group", "node", "role"),
@@ -23,31 +23,31 @@ enum HandoverMeter {
     STALLED(
             "handover.stalled",
             "",
-            "1 if this replica leads and has committed nothing for three seconds, because a replica in sync does not answer and cannot be removed, or its disk hangs",
+            "1 if this replica leads and has committed nothing for three seconds. Either an in-sync replica does not answer and cannot be removed, or the leader's disk hangs",
             status -> flag(status.stalled() != null)),
     EPOCH(
             "handover.epoch",
             "",
-            "highest epoch adopted; grows with every change of the configuration",
+            "highest epoch that this replica has adopted; it grows with every change of the configuration",
             GroupStatus::epoch),
     IN_SYNC(
             "handover.in.sync",
             "replicas",
-            "copies of everything that is committed, as this replica knows it",
+            "in-sync replicas, as this replica knows them; each has everything that is committed",
             status -> status.redundancy() == null
                     ? Double.NaN
                     : status.redundancy().inSync().size()),
     MIN_IN_SYNC(
             "handover.min.in.sync",
             "replicas",
-            "with fewer copies writes are refused",
+            "the setting minInSync: with fewer in-sync replicas, writes are refused",
             status -> status.redundancy() == null
                     ? Double.NaN
                     : status.redundancy().minInSync()),
     MISSING(
             "handover.missing",
             "replicas",
-            "nodes that were in sync since this process began, and are not; and this node until it is in sync",
+            "nodes that were in sync since this process began, and no longer are; this node counts until it is in sync",
             status -> status.redundancy() == null
                     ? Double.NaN
                     : status.redundancy().missing().size()),
@@ -56,48 +56,57 @@ enum HandoverMeter {
             "",
             "0: writes are refused, 1: one copy is left, 2: a replica is missing, 3: full",
             HandoverMeter::redundancy),
-    LAST_INDEX("handover.last.index", "entries", "end of the log", GroupStatus::lastIndex),
-    COMMIT_INDEX("handover.commit.index", "entries", "what is known to be committed", GroupStatus::commitIndex),
-    APPLIED_INDEX("handover.applied.index", "entries", "what the state machine has applied", GroupStatus::appliedIndex),
+    LAST_INDEX(
+            "handover.last.index", "entries", "index of the last entry in this replica's log", GroupStatus::lastIndex),
+    COMMIT_INDEX(
+            "handover.commit.index",
+            "entries",
+            "index of the last entry that this replica knows to be committed",
+            GroupStatus::commitIndex),
+    APPLIED_INDEX(
+            "handover.applied.index",
+            "entries",
+            "index of the last entry that the state machine has applied",
+            GroupStatus::appliedIndex),
     APPLY_LAG(
             "handover.apply.lag",
             "entries",
-            "committed and not applied here yet",
+            "entries that are committed, but not yet applied on this replica",
             status -> Math.max(0, status.commitIndex() - status.appliedIndex())),
     FOLLOWERS("handover.followers", "replicas", "replicas that this leader can reach", HandoverMeter::reachable),
     FOLLOWER_LAG(
             "handover.follower.lag",
             "entries",
-            "entries of the leader's log that are not durable on the follower that is furthest behind among those in sync",
+            "entries of the leader's log that are not yet durable on the slowest in-sync follower",
             HandoverMeter::worstLag),
     CLOCK_DIFFERENCE(
             "handover.clock.difference",
             "seconds",
-            "by how much this node's clock is ahead of the time that the leader gives to entries, below 0 behind; 0 while that is a second at most",
+            "how far this node's clock is ahead of the time that the leader gives to entries; negative if it is behind, and 0 up to a second",
             status -> status.clockDifferenceMillis() / 1000.0),
     FAULTED("handover.faulted", "", "1 if the replica has stopped itself", status -> flag(status.fault() != null)),
     TAKE_OVER(
             "handover.takeover",
             "seconds",
-            "time from suspicion to serving, of take-overs by this node",
+            "duration of failovers to this node, from suspecting the old leader to serving",
             "group",
             "node"),
     TRANSFER_PAUSE(
             "handover.transfer.pause",
             "seconds",
-            "time between two leaders, of transfers from this node",
+            "time without a leader during leadership transfers from this node",
             "group",
             "node"),
     FAILED_TRANSFERS(
             "handover.transfer.failed",
             "transfers",
-            "transfers from this node that were refused or not done",
+            "leadership transfers from this node that were refused or not completed",
             "group",
             "node"),
     CONFIGURATIONS(
             "handover.configuration.changes",
             "changes",
-            "changes of leader, in-sync set or level that were seen",
+            "changes of the leader, the in-sync set or the feature level that this node has seen",
             "group",
             "node"),
     CONFIGURATION_FAILURES(
@@ -112,14 +121,20 @@ enum HandoverMeter {
             "how often this leader's state machine and a follower's were found to differ",
             "group",
             "node"),
-    SNAPSHOTS("handover.snapshots", "steps", "what happened to snapshots", "group", "node", "step"),
+    SNAPSHOTS(
+            "handover.snapshots",
+            "steps",
+            "steps of snapshots, such as taking, sending and installing one",
+            "group",
+            "node",
+            "step"),
     SWITCH_STEPS("handover.switch.steps", "steps", "steps of blue-green switches that began", "group", "node", "step"),
     LOST_CONNECTIONS(
             "handover.connections.lost", "connections", "connections to other nodes that ended", "group", "node"),
     STORE_REACHABLE(
             "handover.store.reachable",
             "",
-            "1 if the configuration store answers this node, 0 if it has not for three seconds or more, or refuses the node, as with a wrong password",
+            "1 if the configuration store answers this node; 0 if it has not answered for three seconds, or refuses the node",
             "group",
             "node"),
     STORE_ROLLED_BACK(
@@ -128,7 +143,7 @@ enum HandoverMeter {
             "1 if the configuration store has an older configuration than this node has seen",
             "group",
             "node"),
-    VOTERS("handover.voters", "voters", "nodes that keep the configuration of groups; only with voters", "node"),
+    VOTERS("handover.voters", "voters", "number of voters; only with voters", "node"),
     VOTERS_MISSING(
             "handover.voters.missing",
             "voters",
@@ -142,7 +157,7 @@ enum HandoverMeter {
     SLOW(
             "handover.slow",
             "",
-            "1 if this node was at least four times slower for some time, and has not been well for long enough since",
+            "1 if this node counts as slow: it was at least four times slower than the others for some time, and has not yet recovered for long enough",
             "node"),
     ARCHIVE_BEHIND(
             "handover.archive.behind",
@@ -153,13 +168,13 @@ enum HandoverMeter {
     ARCHIVE_AGE(
             "handover.archive.age",
             "seconds",
-            "age of the newest state that can be restored, or time without an answer of the archive's store since the start; 0 if that is the present one; only with an archive",
+            "age of the newest state that can be restored, or 0 if that is the present state; if the archive has not answered since the start, the time since then; only with an archive",
             "group",
             "node"),
     ARCHIVE_INTERVAL(
             "handover.archive.interval",
             "seconds",
-            "the setting interval: an age up to it is normal; only with an archive",
+            "the archive's setting interval, up to which its age is normal; only with an archive",
             "group",
             "node"),
     ARCHIVE_DAMAGED(
@@ -183,12 +198,12 @@ enum HandoverMeter {
     SHARED_CAPACITY(
             "handover.shared.capacity",
             "bytes",
-            "size beyond which writes that add data are refused: a quarter of the smallest heap, less its other shared states; NaN until an instance has announced its heap",
+            "size beyond which writes that add data are refused: a quarter of the smallest heap, minus its other shared states; NaN until an instance has announced its heap",
             "group",
             "node"),
-    SHARED_MAPS("handover.shared.maps", "maps", "maps that have entries", "group", "node"),
-    SHARED_COUNTERS("handover.shared.counters", "counters", "counters that are not 0", "group", "node"),
-    SHARED_LOCKS("handover.shared.locks", "locks", "locks that have an owner", "group", "node"),
+    SHARED_MAPS("handover.shared.maps", "maps", "shared maps that have entries", "group", "node"),
+    SHARED_COUNTERS("handover.shared.counters", "counters", "shared counters that are not 0", "group", "node"),
+    SHARED_LOCKS("handover.shared.locks", "locks", "shared locks that have an owner", "group", "node"),
     SHARED_LIMITS("handover.shared.limits", "limits", "rate limits that were used recently", "group", "node"),
     MAP_ENTRIES("handover.shared.map.entries", "entries", "entries of a map", "group", "node", "map"),
     MAP_SIZE("handover.shared.map.size", "bytes", "estimated memory for the entries of a map", "group", "node", "map"),
@@ -212,7 +227,7 @@ enum HandoverMeter {
             "messages that wait for their delivery; only with an outbox",
             "group",
             "node"),
-    OUTBOX_SIZE("handover.outbox.size", "bytes", "size of the messages that wait", "group", "node"),
+    OUTBOX_SIZE("handover.outbox.size", "bytes", "size of the messages that wait for their delivery", "group", "node"),
     OUTBOX_CAPACITY(
             "handover.outbox.capacity",
             "bytes",
@@ -236,19 +251,19 @@ enum HandoverMeter {
     PROOF_GOOD(
             "handover.proof.good",
             "",
-            "1 if that was within the target and not too long ago, else 0; NaN if it was never measured",
+            "1 if the application last survived this failure within the target and not too long ago, else 0; NaN if that was never measured",
             "failure",
             "node"),
-    INCIDENTS_OPEN("handover.incidents.open", "incidents", "incidents of the cluster that are not over", "node"),
+    INCIDENTS_OPEN("handover.incidents.open", "incidents", "open incidents of the cluster", "node"),
     CLOCK_ERROR(
             "handover.clock.error",
             "seconds",
-            "by how much this node's clock is ahead of those of most nodes, below 0 behind; 0 if it is not known to be wrong",
+            "how far this node's clock is ahead of those of most nodes; negative if it is behind, and 0 if it is not known to be wrong",
             "node"),
     CLOCK_SPREAD(
             "handover.clock.spread",
             "seconds",
-            "largest difference between the clocks of two nodes; 0 while that is a second at most",
+            "largest difference between the clocks of two nodes; 0 up to a second",
             "node"),
     SITE_LEADS("handover.site.leads", "", "1 if this site leads the group, 0 if it follows", "group", "node"),
     SITE_OTHER_LEADS(
@@ -256,7 +271,7 @@ enum HandoverMeter {
     SITE_AGE(
             "handover.site.age",
             "seconds",
-            "the copy on the following site is complete up to this long ago; NaN if that is not known",
+            "age of the copy on the following site; NaN if it is not known",
             "group",
             "node"),
     SITE_BLOCKED(
@@ -286,7 +301,10 @@ enum HandoverMeter {
             "node",
             "budget"),
     ACTIONS_BLOCKED(
-            "handover.actions.blocked", "", "actions of the application that had no effect twice and wait", "node"),
+            "handover.actions.blocked",
+            "",
+            "actions of the application that had no effect twice, and wait to be acknowledged",
+            "node"),
     RISKS(
             "handover.risks",
             "",
@@ -302,10 +320,15 @@ enum HandoverMeter {
     RECOVERY_MEDIAN(
             "handover.recovery.median",
             "seconds",
-            "median time until the next leader served; NaN without a failure",
+            "median time from the loss of a leader until the next one served; NaN without a failure",
             "group",
             "node"),
-    RECOVERY_LONGEST("handover.recovery.longest", "seconds", "the longest such time", "group", "node"),
+    RECOVERY_LONGEST(
+            "handover.recovery.longest",
+            "seconds",
+            "longest time from the loss of a leader until the next one served",
+            "group",
+            "node"),
     AVAILABILITY_GOOD(
             "handover.availability.good",
             "",
@@ -330,25 +353,25 @@ enum HandoverMeter {
     PARTITIONS_LEFT(
             "handover.partitions.left",
             "moves",
-            "moves of all instances that are to come, as far as this one can tell",
+            "remaining moves of all instances, as this instance sees them",
             "partitions",
             "node"),
     PARTITIONS_AWAITED(
             "handover.partitions.awaited",
             "instances",
-            "instances that are expected back, or are not in sync everywhere yet; only what has to go is moved meanwhile",
+            "instances that are expected back, or are not in sync everywhere yet; meanwhile only necessary moves are made",
             "partitions",
             "node"),
     PARTITIONS_DRAINING(
             "handover.partitions.draining",
             "instances",
-            "instances that give everything away and get nothing",
+            "instances that give all their partitions away and accept none",
             "partitions",
             "node"),
     PARTITIONS_IMBALANCE(
             "handover.partitions.imbalance",
             "",
-            "by how much the most loaded instance is above its share; 0 is even, 0.5 half as much again",
+            "how far the most loaded instance is above its share; 0 is even, and 0.5 is 50 % more",
             "partitions",
             "node"),
     PARTITION_MOVES(

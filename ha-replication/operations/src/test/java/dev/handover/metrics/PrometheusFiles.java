@@ -3,61 +3,58 @@ package dev.handover.metrics;
 import dev.handover.ProjectFiles;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.prometheusmetrics.PrometheusNamingConvention;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
-/**
- * Alert rules and board, made of the catalogue of meters: run {@link #main} in ha-replication after a change of either.
- */
+/** The alert rules and the dashboard. {@link PrometheusFilesTest} writes their files. */
 final class PrometheusFiles {
     static final Path RULES = ProjectFiles.ROOT.resolve("docs/prometheus/handover-rules.yml");
     static final Path BOARD = ProjectFiles.ROOT.resolve("docs/grafana/handover.json");
 
-    private record Alert(
-            String name, String expression, String lasting, String severity, String summary, String remedy) {}
+    /**
+     * An alert.
+     *
+     * @param condition the expression in words, for the reference
+     * @param remedy ends with the pages that have the details
+     */
+    record Alert(
+            String name,
+            String condition,
+            String expression,
+            String lasting,
+            String severity,
+            String summary,
+            String remedy) {}
 
     private PrometheusFiles() {}
 
-    /** Writes both files. */
-    public static void main(String[] arguments) throws IOException {
-        for (Map.Entry<Path, String> file : files().entrySet()) {
-            Files.createDirectories(file.getKey().getParent());
-            Files.writeString(file.getKey(), file.getValue());
-        }
-    }
-
-    static Map<Path, String> files() {
-        return new TreeMap<>(Map.of(RULES, rules(), BOARD, board()));
+    static Meter.Type type(HandoverMeter meter) {
+        return switch (meter) {
+            case TAKE_OVER, TRANSFER_PAUSE -> Meter.Type.TIMER;
+            case FAILED_TRANSFERS,
+                    CONFIGURATIONS,
+                    CONFIGURATION_FAILURES,
+                    REPLICAS_DIFFER,
+                    SNAPSHOTS,
+                    LOST_CONNECTIONS,
+                    DROPPED_EVENTS,
+                    SWITCH_STEPS,
+                    BUDGET_EVENTS,
+                    PARTITION_MOVES -> Meter.Type.COUNTER;
+            default -> Meter.Type.GAUGE;
+        };
     }
 
     /** The name under which Prometheus sees it; of a timer without _count and _sum. */
     static String name(HandoverMeter meter) {
-        Meter.Type type =
-                switch (meter) {
-                    case TAKE_OVER, TRANSFER_PAUSE -> Meter.Type.TIMER;
-                    case FAILED_TRANSFERS,
-                            CONFIGURATIONS,
-                            CONFIGURATION_FAILURES,
-                            REPLICAS_DIFFER,
-                            SNAPSHOTS,
-                            LOST_CONNECTIONS,
-                            DROPPED_EVENTS,
-                            SWITCH_STEPS,
-                            BUDGET_EVENTS,
-                            PARTITION_MOVES -> Meter.Type.COUNTER;
-                    default -> Meter.Type.GAUGE;
-                };
+        Meter.Type type = type(meter);
         String name = new PrometheusNamingConvention()
                 .name(meter.id(), type, meter.unit().isEmpty() ? null : meter.unit());
         return type == Meter.Type.COUNTER && !name.endsWith("_total") ? name + "_total" : name;
     }
 
-    private static List<Alert> alerts() {
+    static List<Alert> alerts() {
         String leads = name(HandoverMeter.SERVES);
         String redundancy = name(HandoverMeter.REDUNDANCY) + " and " + leads + " == 1";
         String cluster = " by (cluster, namespace, job, group) ";
@@ -67,32 +64,40 @@ final class PrometheusFiles {
         return List.of(
                 new Alert(
                         "HandoverReplicaFaulted",
+                        "A replica has stopped itself.",
                         name(HandoverMeter.FAULTED) + " == 1",
                         "0s",
                         "critical",
                         "{{ $labels.group }} on {{ $labels.node }} has stopped itself",
-                        "the log of the node names cause and remedy; docs/recovery.md, messages"),
+                        "Read the node's log, which names the cause and the remedy. See "
+                                + "docs/operations/runbook.md#messages"),
                 new Alert(
                         "HandoverReplicasDiffer",
+                        "The state machines of two replicas were found to differ within the last hour.",
                         // a finding before the first scrape is no increase
                         "increase(%1$s[1h]) > 0 or (%1$s > 0 unless last_over_time(%1$s[1d] offset 1h))"
                                 .formatted(name(HandoverMeter.REPLICAS_DIFFER)),
                         "0s",
                         "critical",
                         "replicas of {{ $labels.group }} differ, as its leader {{ $labels.node }} has found",
-                        "the log of the node names the replicas and the entries; docs/recovery.md, replicas "
-                                + "that differ"),
+                        "Read the leader's log, which names the replicas and the entries. See "
+                                + "docs/operations/runbook.md#replicas-that-differ"),
                 new Alert(
                         "HandoverLeaderStalled",
+                        "A leader can commit nothing. Its disk hangs, or an in-sync replica does not answer "
+                                + "and the configuration store does not confirm its removal.",
                         name(HandoverMeter.STALLED) + " == 1",
                         "0s",
                         "critical",
                         "{{ $labels.group }} can commit nothing: its leader {{ $labels.node }} waits for a replica that "
                                 + "does not answer, or for its disk",
-                        "the log of that node names what has to come back, the configuration store or a node; restart "
-                                + "nothing before"),
+                        "The leader's log says what has to come back. Restart nothing before, because a "
+                                + "starting node needs the configuration store. See "
+                                + "docs/operations/runbook.md#a-group-does-not-serve"),
                 new Alert(
                         "HandoverNoLeader",
+                        "A group has no leader, or a following site hears none. This includes a group whose "
+                                + "nodes have all stopped within the last day.",
                         // also when no node is left to say so, and whatever another cluster with such a group does
                         "max by (group) (max" + cluster + "(last_over_time(" + leads + "[1d])) * 0 unless max" + cluster
                                 + "(" + leads + " == 1) unless max" + cluster + "(" + name(HandoverMeter.STALLED)
@@ -103,78 +108,99 @@ final class PrometheusFiles {
                         "10s",
                         "critical",
                         "nobody leads {{ $labels.group }}",
-                        "is an in-sync node up, does the configuration store answer, or the other site? docs/monitoring.md"),
+                        "Run 'ha-admin status'. Start an in-sync node, or bring the configuration store or "
+                                + "the other site back. See docs/operations/runbook.md#a-group-does-not-serve"),
                 new Alert(
                         "HandoverWritesRefused",
+                        "Fewer than 'minInSync' replicas are in sync, so writes are refused.",
                         "(" + redundancy + ") == 0",
                         "10s",
                         "critical",
                         "{{ $labels.group }} has fewer copies than minInSync: writes are refused",
-                        "bring a missing node back"),
+                        "Bring a missing node back. See docs/operations/runbook.md#a-group-does-not-serve"),
                 new Alert(
                         "HandoverLastCopy",
+                        "Only one copy of a group is left. If its disk is lost, data is lost.",
                         "(" + redundancy + ") == 1",
                         "1m",
                         "critical",
                         "{{ $labels.group }} has one copy left, on {{ $labels.node }}",
-                        "bring a missing node back; do not restart the last one"),
+                        "Bring a missing node back. Do not restart the last one. See "
+                                + "docs/operations/runbook.md#a-node-is-missing"),
                 new Alert(
                         "HandoverReducedRedundancy",
+                        "A node of a group is missing, and at least two copies are left.",
                         "(" + redundancy + ") == 2",
                         "5m",
                         "warning",
                         "a node is missing in {{ $labels.group }}",
-                        "bring it back, or remove it for good; docs/membership-and-upgrades.md"),
+                        "Bring the node back, or remove it for good. See "
+                                + "docs/operations/runbook.md#a-node-is-missing"),
                 new Alert(
                         "HandoverFollowerLags",
+                        "An in-sync follower is more than 10,000 entries behind.",
                         name(HandoverMeter.FOLLOWER_LAG) + " > 10000",
                         "5m",
                         "warning",
                         "a follower of {{ $labels.group }} has been 10,000 entries behind for five minutes",
-                        "look at its disk and its network"),
+                        "Check the follower's disk and network. See docs/operations/runbook.md#slow-nodes"),
                 new Alert(
                         "HandoverNodeSlow",
+                        "A node counts as slow, compared with the others.",
                         name(HandoverMeter.SLOW) + " == 1",
                         "15m", // a node that has handed over counts as slow for ten minutes after it is well again
                         "warning",
                         "{{ $labels.node }} has counted as slow for a quarter of an hour",
-                        "its operations page and its log name the reason; docs/monitoring.md, slow nodes"),
+                        "Read the reason on the node's operations page or in its log. See "
+                                + "docs/operations/runbook.md#slow-nodes"),
                 new Alert(
                         "HandoverStoreUnreachable",
+                        "A node does not reach the configuration store, or is refused by it. No failover is "
+                                + "possible, but a group writes while all its in-sync nodes run.",
                         name(HandoverMeter.STORE_REACHABLE) + " == 0",
                         "10s",
                         "warning",
                         "{{ $labels.node }} does not reach the configuration store, or is refused by it",
-                        "groups write while all their nodes in sync run; bring ZooKeeper or the missing voters back "
-                                + "before one fails, and restart nothing else; "
-                                + "if the store refuses the node, correct the credentials that the node's log names"),
+                        "Bring the database, the missing voters or ZooKeeper back, and restart nothing else. "
+                                + "If the node is refused, correct the credentials that its log names. See "
+                                + "docs/operations/runbook.md#the-database-does-not-answer, "
+                                + "docs/operations/runbook.md#voters-are-missing or docs/operations/zookeeper.md"),
                 new Alert(
                         "HandoverStoreRolledBack",
+                        "The configuration store has an older state than a node has seen. No failover is "
+                                + "possible.",
                         name(HandoverMeter.STORE_ROLLED_BACK) + " == 1",
                         "0s",
                         "critical",
                         "the configuration store has an older state of {{ $labels.group }} than {{ $labels.node }} has seen",
-                        "start no further node, and give the store its newest state back; docs/recovery.md, "
-                                + "ZooKeeper is lost or restored"),
+                        "Start no further node. Give the database or ZooKeeper its newest data back. See "
+                                + "docs/operations/runbook.md#the-database-was-restored or "
+                                + "docs/operations/zookeeper.md#zookeeper-is-lost-or-restored"),
                 new Alert(
                         "HandoverVotersLost",
+                        "Most voters are missing. No failover is possible, but a group writes while all its "
+                                + "in-sync nodes run.",
                         "min" + nodes + spare + " > 0",
                         "2m",
                         "critical",
                         "most voters are missing: failovers wait, and groups write while all their nodes in sync run",
-                        "start the missing voters, and restart nothing else; the operations page of a node names them"),
+                        "Start the missing voters, and restart nothing else. The operations page names them. "
+                                + "See docs/operations/runbook.md#voters-are-missing"),
                 new Alert(
                         "HandoverVoterMissing",
+                        "Voters are missing, and the loss of another one would stop failovers.",
                         // one voter of three, or two of five; a single one cannot be spared at any time
                         "max" + nodes + spare + " >= -1 and max" + nodes + "(" + name(HandoverMeter.VOTERS_MISSING)
                                 + ") > 0 unless min" + nodes + spare + " > 0",
                         "10m",
                         "warning",
                         "the loss of another voter stops failovers",
-                        "start the voters that are missing, or name other nodes in their place; the operations page "
-                                + "of a node names them"),
+                        "Start the missing voters, or name other nodes in their place. The operations page "
+                                + "names them. See docs/operations/runbook.md#voters-are-missing"),
                 new Alert(
                         "HandoverArchiveBehind",
+                        "The archive has lacked the newest entries for a minute longer than its 'interval'. "
+                                + "They would be lost if all nodes were lost.",
                         // the other nodes know less than the one that uploads; earlier releases have no interval
                         "%1$s > 60 unless %1$s <= 60 + max%2$s(%3$s)"
                                 .formatted(
@@ -184,60 +210,80 @@ final class PrometheusFiles {
                         "0s",
                         "warning",
                         "the newest entries of {{ $labels.group }} are not archived",
-                        "the log of the node that uploads names the reason; docs/archive.md"),
+                        "Read the reason in the log of the node that uploads. See "
+                                + "docs/operations/runbook.md#the-archive-is-behind"),
                 new Alert(
                         "HandoverArchiveDamaged",
+                        "Objects of the archive were deleted or damaged.",
                         "max" + cluster + "(" + name(HandoverMeter.ARCHIVE_DAMAGED) + ") > 0",
                         "0s",
                         "warning",
                         "objects of the archive of {{ $labels.group }} were deleted or damaged",
-                        "find out what deletes or changes them; docs/archive.md, damage"),
+                        "Find out what deletes or changes them. See "
+                                + "docs/operations/runbook.md#the-archive-is-damaged"),
                 new Alert(
                         "HandoverArchiveShared",
+                        "Another cluster archives a group of the same name in the same place.",
                         "max" + cluster + "(" + name(HandoverMeter.ARCHIVE_SHARED) + ") > 0",
                         "0s",
                         "critical",
                         "another cluster archives {{ $labels.group }} in the same place",
-                        "give one of the two an archive of its own; docs/archive.md, two clusters in one place"),
+                        "Give one of the two clusters its own archive. See "
+                                + "docs/operations/runbook.md#two-clusters-in-one-archive"),
                 new Alert(
                         "HandoverOutboxNearlyFull",
+                        "An outbox is more than 80 % full. A full one rejects commands that add a message.",
                         ofLeader(name(HandoverMeter.OUTBOX_SIZE) + " / " + name(HandoverMeter.OUTBOX_CAPACITY))
                                 + " > 0.8",
                         "0s",
                         "critical",
                         "the outbox of {{ $labels.group }} is {{ $value | humanizePercentage }} full, and rejects commands when it is full",
-                        "the log of the leader says why its sender fails; docs/monitoring.md, shared state and outboxes"),
+                        "The leader's log says why its sender fails. Bring the receiver back, or make the "
+                                + "sender faster. See docs/operations/runbook.md#an-outbox-does-not-deliver"),
                 new Alert(
                         "HandoverOutboxLate",
+                        "The oldest message of an outbox has waited for more than five minutes.",
                         ofLeader(name(HandoverMeter.OUTBOX_AGE)) + " > 300",
                         "0s",
                         "warning",
                         "the oldest message in the outbox of {{ $labels.group }} has waited for {{ $value | humanizeDuration }}",
-                        "the log of the leader says why its sender fails; docs/monitoring.md, shared state and outboxes"),
+                        "The leader's log says why its sender fails. See "
+                                + "docs/operations/runbook.md#an-outbox-does-not-deliver"),
                 new Alert(
                         "HandoverSharedStateNearlyFull",
+                        "A shared state is more than 80 % full. A full one refuses writes that add data.",
                         ofLeader(name(HandoverMeter.SHARED_SIZE) + " / " + name(HandoverMeter.SHARED_CAPACITY))
                                 + " > 0.8",
                         "1m",
                         "warning",
                         "the shared state {{ $labels.group }} is {{ $value | humanizePercentage }} full, and refuses writes when it is full",
-                        "remove entries, or give all instances more memory (-Xmx); the operations page names the largest maps"),
+                        "Remove entries, give them a time to live, or give all instances more memory (-Xmx). "
+                                + "The operations page names the largest maps. See "
+                                + "docs/operations/runbook.md#shared-state-is-nearly-full"),
                 new Alert(
                         "HandoverFlapping",
+                        "The leader or an in-sync replica has failed more than ten times in ten minutes. "
+                                + "Orderly stops do not count.",
                         "increase(" + name(HandoverMeter.CONFIGURATION_FAILURES) + "[10m]) > 10",
                         "0s",
                         "warning",
                         "{{ $labels.group }} changes leader or in-sync set again and again",
-                        "docs/monitoring.md, the in-sync set keeps changing"),
+                        "Check the node that is removed each time. See "
+                                + "docs/operations/runbook.md#the-in-sync-set-keeps-changing"),
                 new Alert(
                         "HandoverPartitionsUnsettled",
+                        "Partitions are still moving, or an instance is awaited.",
                         name(HandoverMeter.PARTITIONS_SETTLED) + " == 0",
                         "15m",
                         "warning",
                         "partitions {{ $labels.partitions }} have not come to rest for a quarter of an hour, as {{ $labels.node }} sees it",
-                        "the PartitionBalance events tell who is awaited, what is refused and what goes to and fro; docs/partitions.md"),
+                        "Read the 'PartitionBalance' events in the log. Bring an awaited instance back. If "
+                                + "partitions move back and forth, give all instances the same weights and zones. See "
+                                + "docs/guides/partitions.md#monitor-the-balance"),
                 new Alert(
                         "HandoverProofMissing",
+                        "The last proof that the application survives a failure is too old, or missed its "
+                                + "target. A site that only follows is exempt.",
                         "min by (cluster, namespace, job, failure) (" + name(HandoverMeter.PROOF_GOOD) + ") == 0"
                                 // a site that only follows cannot drill
                                 + " unless on (cluster, namespace, job) max" + nodes + "("
@@ -246,52 +292,69 @@ final class PrometheusFiles {
                         "warning",
                         "the last proof of surviving '{{ $labels.failure }}' is too old (90 days, or "
                                 + "handover.continuity.max-proof-age), or missed its target",
-                        "do a drill, or find out what took so long; docs/continuity.md"),
+                        "Run a drill, or find out what took so long. See docs/operations/proof.md#drills"),
                 new Alert(
-                        "HandoverSiteBehind", // also if the age is not known
+                        "HandoverSiteBehind",
+                        "The following site's copy is more than a minute old, or its age is not known.", // also if the
+                        // age is not
+                        // known
                         "max" + cluster + "(" + name(HandoverMeter.SITE_LEADS) + " >= 0) unless max" + cluster + "("
                                 + name(HandoverMeter.SITE_AGE) + " <= 60)",
                         "1m",
                         "warning",
                         "the following site has no recent copy of {{ $labels.group }}",
-                        "ha-admin site status on both sites; docs/second-site.md"),
+                        "Run 'ha-admin site status' on both sites. See "
+                                + "docs/operations/second-site.md#while-a-site-follows"),
                 new Alert(
                         "HandoverSiteBlocked",
+                        "Copying between the sites is blocked, or a switch of sites has not ended.",
                         "max" + cluster + "(" + name(HandoverMeter.SITE_BLOCKED) + ") > 0",
                         "30s",
                         "critical",
                         "{{ $labels.group }} is not copied between the sites, or its switch has not ended",
-                        "ha-admin site status names the remedy; docs/second-site.md"),
+                        "Run 'ha-admin site status', which names the remedy. See "
+                                + "docs/operations/second-site.md#when-something-else-fails"),
                 new Alert(
                         "HandoverBudgetBurns",
+                        "An error budget is used 14.4 times too fast over an hour, or 6 times over six hours.",
                         burns("14.4", "1h", "5m") + " or " + burns("6", "6h", "30m"),
                         "0s",
                         "critical",
                         "the error budget {{ $labels.budget }} burns quickly",
-                        "look at the open incidents on the operations page; docs/budgets-and-actions.md"),
+                        "Look at the open incidents on the operations page. See "
+                                + "docs/operations/prevention.md#error-budgets"),
                 new Alert(
                         "HandoverBudgetDrains",
+                        "An error budget will not last for 30 days, at the rate of the last day or the last "
+                                + "three days.",
                         burns("3", "1d", "2h") + " or " + burns("1", "3d", "6h"),
                         "0s",
                         "warning",
                         "the error budget {{ $labels.budget }} will not last for 30 days",
-                        "find the errors before the next change; docs/budgets-and-actions.md"),
+                        "Find the cause of the errors before the next change. See "
+                                + "docs/operations/prevention.md#error-budgets"),
                 new Alert(
                         "HandoverActionBlocked",
+                        "An action of the application had no effect twice, and no longer runs.",
                         "max" + nodes + "(" + name(HandoverMeter.ACTIONS_BLOCKED) + ") > 0",
                         "0s",
                         "critical",
                         "an action of the application had no effect twice, and no longer runs",
-                        "ha-admin proofs names it; find the cause, then ha-admin drills acknowledge"),
+                        "'ha-admin proofs' names the action. Find the cause, then run 'ha-admin drills "
+                                + "acknowledge'. See docs/operations/prevention.md#actions"),
                 new Alert(
                         "HandoverClockWrong",
+                        "The clock of a node is wrong by more than a second.",
                         "abs(" + name(HandoverMeter.CLOCK_ERROR) + ") > 1",
                         "1m",
                         "warning",
                         "the clock of {{ $labels.node }} is wrong by {{ $value | humanizeDuration }}",
-                        "check its time synchronisation (timedatectl, chronyc tracking); docs/monitoring.md, clocks"),
+                        "Check its time synchronisation with 'timedatectl' or 'chronyc tracking'. See "
+                                + "docs/operations/runbook.md#clocks"),
                 new Alert(
                         "HandoverClocksDiffer",
+                        "The clocks of the nodes differ by more than a second, and it is not known which one "
+                                + "is right.",
                         "max by (cluster, namespace, job) (" + name(HandoverMeter.CLOCK_SPREAD) + ") > 1 unless"
                                 + " max by (cluster, namespace, job) (abs(" + name(HandoverMeter.CLOCK_ERROR)
                                 + ")) > 1",
@@ -299,22 +362,26 @@ final class PrometheusFiles {
                         "warning",
                         "the clocks of the nodes differ by {{ $value | humanizeDuration }}, and it is not known which "
                                 + "one is right",
-                        "check the time synchronisation of each host; docs/monitoring.md, clocks"),
+                        "Check the time synchronisation of each host. See docs/operations/runbook.md#clocks"),
                 new Alert(
                         "HandoverCriticalRisk",
+                        "One failure would lose data or stop the service.",
                         "max by (cluster, namespace, job) (" + name(HandoverMeter.RISKS)
                                 + "{severity=\"critical\"}) > 0",
                         "30m",
                         "warning",
                         "{{ $value }} critical risks: one failure would lose data or stop the service",
-                        "'ha-admin risks' names them with their remedies; docs/risks.md"),
+                        "Run 'ha-admin risks', which names the risks and their remedies. See "
+                                + "docs/operations/prevention.md#risks"),
                 new Alert(
                         "HandoverEventsDropped",
+                        "Events were dropped in the last ten minutes, because their listeners are too slow.",
                         "increase(" + name(HandoverMeter.DROPPED_EVENTS) + "[10m]) > 0",
                         "0s",
                         "warning",
                         "listeners on {{ $labels.node }} are too slow, events were dropped",
-                        "look at what listens to HaNode.events()"));
+                        "Make the listeners of 'HaNode.events()' faster, or let them only pass each event on."
+                                + " See docs/operations/monitor.md#events"));
     }
 
     /**
@@ -337,8 +404,8 @@ final class PrometheusFiles {
     }
 
     static String rules() {
-        StringBuilder out = new StringBuilder(
-                "# Made by PrometheusFiles of the catalogue of meters (docs/monitoring.md): change it there.\n"
+        StringBuilder out =
+                new StringBuilder("# Generated from PrometheusFiles. docs/reference/alerts.md describes the alerts.\n"
                         + "groups:\n  - name: handover\n    rules:\n");
         for (Alert alert : alerts()) {
             out.append("      - alert: ").append(alert.name).append('\n');

@@ -1,13 +1,11 @@
 package dev.handover.metrics;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.handover.Reference;
 import dev.handover.Tier;
 import dev.handover.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -20,11 +18,8 @@ class PrometheusFilesTest {
 
     @Test
     void shouldBeWhatTheCatalogueMakes() throws IOException {
-        for (Map.Entry<Path, String> file : PrometheusFiles.files().entrySet()) {
-            assertThat(Files.readString(file.getKey()))
-                    .as(file.getKey() + ": run PrometheusFiles.main")
-                    .isEqualTo(file.getValue());
-        }
+        Reference.checkFile(getClass(), PrometheusFiles.RULES, PrometheusFiles.rules());
+        Reference.checkFile(getClass(), PrometheusFiles.BOARD, PrometheusFiles.board());
     }
 
     @Test
@@ -56,24 +51,17 @@ class PrometheusFilesTest {
                 + none("50s", "HandoverNoLeader") + none("50s", "HandoverReplicaFaulted")
                 + none("5m", "HandoverStoreUnreachable") + none("5m", "HandoverWritesRefused")
                 + none("65s", "HandoverLastCopy")
-                + fires(
-                        "90s",
-                        "HandoverNoLeader",
-                        "{severity: critical, group: g}",
-                        "nobody leads g",
-                        "is an in-sync node up, does the configuration store answer, or the other site? docs/monitoring.md")
+                + fires("90s", "HandoverNoLeader", "{severity: critical, group: g}", "nobody leads g")
                 + fires(
                         "90s",
                         "HandoverReplicaFaulted",
                         "{severity: critical, group: g, node: a}",
-                        "g on a has stopped itself",
-                        "the log of the node names cause and remedy; docs/recovery.md, messages")
+                        "g on a has stopped itself")
                 + fires(
                         "3m",
                         "HandoverLastCopy",
                         "{severity: critical, group: h, node: a}",
-                        "h has one copy left, on a",
-                        "bring a missing node back; do not restart the last one");
+                        "h has one copy left, on a");
         testRules(test);
     }
 
@@ -98,14 +86,14 @@ class PrometheusFilesTest {
                 + "      - eval_time: 20m\n        alertname: HandoverLastCopy\n        exp_alerts:\n"
                 + "          - exp_labels: {severity: critical, job: test, group: h, node: a}\n"
                 + "            exp_annotations: {summary: \"h has one copy left, on a\","
-                + " remedy: \"bring a missing node back; do not restart the last one\"}\n";
+                + " remedy: \"" + remedy("HandoverLastCopy") + "\"}\n";
         testRules(test);
     }
 
     private static String noLeader(String group) {
         return "          - exp_labels: {severity: critical, group: " + group
                 + "}\n            exp_annotations: {summary: \"nobody leads " + group
-                + "\", remedy: \"is an in-sync node up, does the configuration store answer, or the other site? docs/monitoring.md\"}\n";
+                + "\", remedy: \"" + remedy("HandoverNoLeader") + "\"}\n";
     }
 
     @Test
@@ -125,16 +113,13 @@ class PrometheusFilesTest {
                         "80s",
                         "HandoverStoreUnreachable",
                         "{severity: warning, group: g, node: a}",
-                        "a does not reach the configuration store, or is refused by it",
-                        "groups write while all their nodes in sync run; bring ZooKeeper or the missing voters back before one fails, "
-                                + "and restart nothing else; if the store refuses the node, correct the credentials that the node's log names")
+                        "a does not reach the configuration store, or is refused by it")
                 + none("130s", "HandoverStoreUnreachable")
                 + fires(
                         "70s",
                         "HandoverStoreRolledBack",
                         "{severity: critical, group: g, node: a}",
-                        "the configuration store has an older state of g than a has seen",
-                        "start no further node, and give the store its newest state back; docs/recovery.md, ZooKeeper is lost or restored");
+                        "the configuration store has an older state of g than a has seen");
         testRules(test);
     }
 
@@ -160,15 +145,13 @@ class PrometheusFilesTest {
                         "21m",
                         "HandoverVoterMissing",
                         "{severity: warning, job: three}",
-                        "the loss of another voter stops failovers",
-                        "start the voters that are missing, or name other nodes in their place; the operations page of a node names them")
+                        "the loss of another voter stops failovers")
                 + none("31m", "HandoverVotersLost")
                 + fires(
                         "35m",
                         "HandoverVotersLost",
                         "{severity: critical, job: three}",
-                        "most voters are missing: failovers wait, and groups write while all their nodes in sync run",
-                        "start the missing voters, and restart nothing else; the operations page of a node names them")
+                        "most voters are missing: failovers wait, and groups write while all their nodes in sync run")
                 + none("35m", "HandoverVoterMissing") // one alert at a time
                 + none("41m", "HandoverVotersLost") + none("55m", "HandoverVoterMissing");
         testRules(test);
@@ -189,15 +172,9 @@ class PrometheusFilesTest {
                         "65s",
                         "HandoverLeaderStalled",
                         "{severity: critical, group: g, node: a}",
-                        "g can commit nothing: its leader a waits for a replica that does not answer, or for its disk",
-                        "the log of that node names what has to come back, the configuration store or a node; restart nothing before")
+                        "g can commit nothing: its leader a waits for a replica that does not answer, or for its disk")
                 + none("230s", "HandoverLeaderStalled")
-                + fires(
-                        "240s",
-                        "HandoverNoLeader",
-                        "{severity: critical, group: g}",
-                        "nobody leads g",
-                        "is an in-sync node up, does the configuration store answer, or the other site? docs/monitoring.md");
+                + fires("240s", "HandoverNoLeader", "{severity: critical, group: g}", "nobody leads g");
         testRules(test);
     }
 
@@ -219,14 +196,12 @@ class PrometheusFilesTest {
                         "5m",
                         "HandoverClockWrong",
                         "{severity: warning, job: live, node: b}",
-                        "the clock of b is wrong by 3h 0m 0s",
-                        "check its time synchronisation (timedatectl, chronyc tracking); docs/monitoring.md, clocks")
+                        "the clock of b is wrong by 3h 0m 0s")
                 + fires(
                         "5m",
                         "HandoverClocksDiffer",
                         "{severity: warning, job: pair}",
-                        "the clocks of the nodes differ by 1m 0s, and it is not known which one is right",
-                        "check the time synchronisation of each host; docs/monitoring.md, clocks")
+                        "the clocks of the nodes differ by 1m 0s, and it is not known which one is right")
                 + none("10m", "HandoverClockWrong") + none("10m", "HandoverClocksDiffer");
         testRules(test);
     }
@@ -249,8 +224,7 @@ class PrometheusFilesTest {
                         "16m",
                         "HandoverFollowerLags",
                         "{severity: warning, group: g, node: a}",
-                        "a follower of g has been 10,000 entries behind for five minutes",
-                        "look at its disk and its network");
+                        "a follower of g has been 10,000 entries behind for five minutes");
         testRules(test);
     }
 
@@ -273,8 +247,7 @@ class PrometheusFilesTest {
                         "180m",
                         "HandoverProofMissing",
                         "{severity: warning, failure: killed}",
-                        "the last proof of surviving 'killed' is too old (90 days, or handover.continuity.max-proof-age), or missed its target",
-                        "do a drill, or find out what took so long; docs/continuity.md");
+                        "the last proof of surviving 'killed' is too old (90 days, or handover.continuity.max-proof-age), or missed its target");
         testRules(test);
     }
 
@@ -293,8 +266,7 @@ class PrometheusFilesTest {
                         "378m",
                         "HandoverBudgetBurns",
                         "{severity: critical, budget: five-percent}",
-                        "the error budget five-percent burns quickly",
-                        "look at the open incidents on the operations page; docs/budgets-and-actions.md")
+                        "the error budget five-percent burns quickly")
                 + none("406m", "HandoverBudgetBurns") + none("420m", "HandoverBudgetBurns");
         testRules(test);
     }
@@ -323,8 +295,7 @@ class PrometheusFilesTest {
                         "8m",
                         "HandoverSiteBehind",
                         "{severity: warning, group: g}",
-                        "the following site has no recent copy of g",
-                        "ha-admin site status on both sites; docs/second-site.md");
+                        "the following site has no recent copy of g");
         testRules(test);
     }
 
@@ -346,8 +317,7 @@ class PrometheusFilesTest {
                         "80m",
                         "HandoverSiteBlocked",
                         "{severity: critical, group: g}",
-                        "g is not copied between the sites, or its switch has not ended",
-                        "ha-admin site status names the remedy; docs/second-site.md");
+                        "g is not copied between the sites, or its switch has not ended");
         testRules(test);
     }
 
@@ -366,8 +336,7 @@ class PrometheusFilesTest {
                         "16m",
                         "HandoverNodeSlow",
                         "{severity: warning, node: a}",
-                        "a has counted as slow for a quarter of an hour",
-                        "its operations page and its log name the reason; docs/monitoring.md, slow nodes")
+                        "a has counted as slow for a quarter of an hour")
                 + none("23m", "HandoverNodeSlow");
         testRules(test);
     }
@@ -376,8 +345,6 @@ class PrometheusFilesTest {
     @Test
     @Tag(Tier.SYSTEM)
     void shouldFireForTheOutboxAndTheSharedStateOfTheLeader() throws Exception {
-        String sender =
-                "the log of the leader says why its sender fails; docs/monitoring.md, shared state and outboxes";
         String test = "rule_files: [" + PrometheusFiles.RULES.toAbsolutePath().normalize() + "]\n"
                 + "evaluation_interval: 15s\ntests:\n  - interval: 15s\n    input_series:\n"
                 + series(HandoverMeter.SERVES, "mails", "a", "1x60")
@@ -408,20 +375,17 @@ class PrometheusFilesTest {
                         "2m",
                         "HandoverSharedStateNearlyFull",
                         "{severity: warning, group: full}",
-                        "the shared state full is 85% full, and refuses writes when it is full",
-                        "remove entries, or give all instances more memory (-Xmx); the operations page names the largest maps")
+                        "the shared state full is 85% full, and refuses writes when it is full")
                 + fires(
                         "6m",
                         "HandoverOutboxNearlyFull",
                         "{severity: critical, group: mails}",
-                        "the outbox of mails is 90% full, and rejects commands when it is full",
-                        sender)
+                        "the outbox of mails is 90% full, and rejects commands when it is full")
                 + fires(
                         "6m",
                         "HandoverOutboxLate",
                         "{severity: warning, group: mails}",
-                        "the oldest message in the outbox of mails has waited for 6m 0s",
-                        sender)
+                        "the oldest message in the outbox of mails has waited for 6m 0s")
                 + none("11m", "HandoverOutboxNearlyFull") + none("11m", "HandoverOutboxLate")
                 + none("11m", "HandoverSharedStateNearlyFull");
         testRules(test);
@@ -439,10 +403,18 @@ class PrometheusFilesTest {
         return "      - {eval_time: " + at + ", alertname: " + alert + "}\n";
     }
 
-    private static String fires(String at, String alert, String labels, String summary, String remedy) {
+    private static String fires(String at, String alert, String labels, String summary) {
         return "      - eval_time: " + at + "\n        alertname: " + alert
                 + "\n        exp_alerts:\n          - exp_labels: " + labels
-                + "\n            exp_annotations: {summary: \"" + summary + "\", remedy: \"" + remedy + "\"}\n";
+                + "\n            exp_annotations: {summary: \"" + summary + "\", remedy: \"" + remedy(alert) + "\"}\n";
+    }
+
+    private static String remedy(String name) {
+        return PrometheusFiles.alerts().stream()
+                .filter(alert -> alert.name().equals(name))
+                .findFirst()
+                .orElseThrow()
+                .remedy();
     }
 
     private void testRules(String test) throws IOException {

@@ -256,7 +256,7 @@ class RedundancyTest {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Those of partitions are no node's, but of {@code PartitionMetrics}; this node has no archive. */
+    /** Leaves out the meters of other binders, and of features that this node does not use. */
     private static Set<String> documented() throws IOException {
         return Pattern.compile("(?m)^\\| `(handover\\.[^`]*)`")
                 .matcher(ProjectFiles.page("reference/metrics.md"))
@@ -264,6 +264,7 @@ class RedundancyTest {
                 .map(row -> row.group(1))
                 .filter(name -> Stream.of("partitions.", "archive.", "voters", "shared.", "outbox.", "budget.", "site.")
                         .noneMatch(other -> name.startsWith("handover." + other)))
+                .filter(name -> !name.startsWith("handover.endpoint.") && !name.equals("handover.leader.only"))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 }

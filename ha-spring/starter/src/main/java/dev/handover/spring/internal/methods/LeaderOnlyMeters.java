@@ -32,7 +32,7 @@ public final class LeaderOnlyMeters implements LeaderOnlyInterceptor.Counts, Dis
             used = registry;
             counters.computeIfAbsent(name + " " + method + " " + ran, key -> Counter.builder(NAME)
                             .baseUnit("calls")
-                            .description("calls of methods that run where this instance leads, and whether they ran")
+                            .description("calls of @LeaderOnly methods; the outcome is 'ran' or 'skipped'")
                             .tag("leadership", name)
                             .tag("method", method)
                             .tag("outcome", ran ? "ran" : "skipped")
