@@ -58,8 +58,8 @@ import org.springframework.util.unit.DataSize;
  * @param minInSync Least number of in-sync replicas; with fewer, writes are refused. The value of an existing group is
  *     raised to it, but never lowered. Default: 1.
  * @param spare Number of in-sync replicas that a write does not wait for, in groups of three and more: 0 or 1. See
- *     docs/operations/deploy.md#a-slow-or-failed-follower. Default: 1, but 0 for groups that an earlier preview has
- *     created.
+ *     docs/operations/deploy.md#a-slow-or-failed-follower. Default: 1, but 0 for disposable instances and for
+ *     groups that an earlier preview has created.
  * @param replicas Number of in-sync replicas of each group. The other instances stand by. See
  *     docs/operations/upgrades.md#standbys. Default: no limit, but 3 for instances without a data directory.
  * @param enabled Whether Handover is switched on.
