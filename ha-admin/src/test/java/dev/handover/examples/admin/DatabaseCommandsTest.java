@@ -167,6 +167,29 @@ class DatabaseCommandsTest {
 
     @Test
     @Tag(Tier.SYSTEM)
+    void shouldMoveADisposableGroupToDisksAsTheManualSays() throws Exception {
+        disposable().counter("c").add(7);
+        stopNodes();
+
+        for (String command : List.of("group forget", "archive restore")) {
+            String[] words = PageCommand.of("operations/database.md", command)
+                    .local(
+                            "shared",
+                            "g",
+                            "/var/lib/orders",
+                            directory.resolve("a").toString());
+            Ran ran = Ran.command("g\n", "--database " + url + " --cluster orders", words);
+            assertThat(ran.code()).as(ran.out() + ran.err()).isEqualTo(Admin.OK);
+        }
+
+        for (String name : List.of("a", "b")) {
+            SharedState shared = SharedState.join(start(withDisk(name)), GROUP.value());
+            assertThat(shared.counter("c").get()).isEqualTo(7);
+        }
+    }
+
+    @Test
+    @Tag(Tier.SYSTEM)
     void shouldMoveNodesWithDisksFromVotersToTheDatabaseAndBack() throws Exception {
         String voters = TestNodes.voters("a");
         assertThat(count(TestNodes.voter("a", voters, directory.resolve("a")))).isEqualTo(1);

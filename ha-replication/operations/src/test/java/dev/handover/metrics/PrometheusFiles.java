@@ -156,7 +156,8 @@ final class PrometheusFiles {
                 new Alert(
                         "HandoverStoreUnreachable",
                         "A node does not reach the configuration store, or is refused by it. No failover is "
-                                + "possible, but a group writes while all its in-sync nodes run.",
+                                + "possible, but a group writes while its leader and the followers that it waits "
+                                + "for run.",
                         name(HandoverMeter.STORE_REACHABLE) + " == 0",
                         "10s",
                         "warning",
@@ -178,8 +179,8 @@ final class PrometheusFiles {
                                 + "docs/operations/zookeeper.md#zookeeper-is-lost-or-restored"),
                 new Alert(
                         "HandoverVotersLost",
-                        "Most voters are missing. No failover is possible, but a group writes while all its "
-                                + "in-sync nodes run.",
+                        "Most voters are missing. No failover is possible, but a group writes while its leader "
+                                + "and the followers that it waits for run.",
                         "min" + nodes + spare + " > 0",
                         "2m",
                         "critical",

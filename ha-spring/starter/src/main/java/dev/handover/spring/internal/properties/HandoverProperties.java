@@ -58,8 +58,8 @@ import org.springframework.util.unit.DataSize;
  * @param minInSync Least number of in-sync replicas; with fewer, writes are refused. The value of an existing group is
  *     raised to it, but never lowered. Default: 1.
  * @param spare Number of in-sync replicas that a write does not wait for, in groups of three and more: 0 or 1. See
- *     docs/operations/deploy.md#a-slow-or-failed-follower. Default: 1, but 0 for disposable instances and for
- *     groups that an earlier preview has created.
+ *     docs/operations/deploy.md#a-slow-or-failed-follower. Disposable instances always have 0. Default: 1, but 0
+ *     with handover.max-feature-level and for groups that an earlier preview has created.
  * @param replicas Number of in-sync replicas of each group. The other instances stand by. See
  *     docs/operations/upgrades.md#standbys. Default: no limit, but 3 for instances without a data directory.
  * @param enabled Whether Handover is switched on.
@@ -78,9 +78,9 @@ import org.springframework.util.unit.DataSize;
  * @param groups Group of the StateMachine bean with this name. Default: the group in the bean's @HandoverGroup.
  * @param guards Guards protect calls to other services. NAME is the guard's name in any spelling, so 'stockservice'
  *     configures 'Stock_Service'. See docs/guides/guards.md.
- * @param sessionTimeout Time without a command after which the group forgets a session. It must be at least four times
- *     handover.command-timeout. Clocks that differ by this much end active sessions. Sessions of dead processes use
- *     memory for this long. Default: 10m.
+ * @param sessionTimeout Time without a command after which the group forgets a session of commands (not of HTTP). It
+ *     must be at least four times handover.command-timeout. Clocks that differ by this much end active sessions.
+ *     Sessions of dead processes use memory for this long. Default: 10m.
  * @param drainTimeout How long a stop waits, for each group, until the other replicas have everything. Default: 2s.
  * @param heartbeat Longest time between two messages of a leader. Default: a tenth of handover.failure-timeout.
  * @param readLeases How long the leader may answer linearizable reads without asking the other replicas. This relies on
@@ -98,7 +98,7 @@ import org.springframework.util.unit.DataSize;
  *     Default: 16384.
  * @param maxPendingSize Largest total size of the commands in progress, for each group. Default: 64MB.
  * @param maxFeatureLevel Highest feature level of this node. Set it on every node to keep the way back to an older
- *     release. See docs/operations/upgrades.md#feature-levels. Default: the newest.
+ *     release. See docs/operations/upgrades.md#roll-back. Default: the newest.
  * @param transferWhenSlow Whether this node gives its leaderships to other nodes when its disk, process or network is
  *     clearly slower than theirs. See docs/operations/upgrades.md#slow-leaders. Default: true.
  * @param otherSite All nodes of the other site, as 'b1=host1:7101,b2=host2:7101'. Set it on both sites. See
