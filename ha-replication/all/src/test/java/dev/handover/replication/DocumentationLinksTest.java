@@ -93,7 +93,11 @@ class DocumentationLinksTest {
 
         assertThat(deadLinks(List.of(page, other)))
                 .containsExactly(
-                        "page.md: gone.md", "page.md: gone.svg", "page.md: other.md#no-heading", "page.md: #there", "page.md: moved.md");
+                        "page.md: gone.md",
+                        "page.md: gone.svg",
+                        "page.md: other.md#no-heading",
+                        "page.md: #there",
+                        "page.md: moved.md");
     }
 
     private static List<String> deadLinks(List<Path> pages) throws IOException {

@@ -22,9 +22,8 @@ class ManualSizeTest {
 
     @Test
     void shouldKeepEachGuideShort() throws IOException {
-        assertThat(pages("guides"))
-                .isNotEmpty()
-                .allSatisfy(guide -> assertThat(words(List.of(guide))).isLessThanOrEqualTo(2000));
+        assertThat(pages("guides")).isNotEmpty().allSatisfy(guide -> assertThat(words(List.of(guide)))
+                .isLessThanOrEqualTo(2000));
     }
 
     @Test

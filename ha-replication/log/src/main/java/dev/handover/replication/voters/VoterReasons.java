@@ -33,7 +33,7 @@ final class VoterReasons {
         return "has not confirmed that it belongs to this cluster, whose voters are still "
                 + list.seats().stream().map(VoterList.Seat::node).toList()
                 + ". Groups wait for that. If it runs, see \"Two clusters with one list\" in"
- + " docs/operations/runbook.md";
+                + " docs/operations/runbook.md";
     }
 
     /**

@@ -108,7 +108,7 @@ public final class VoterClient {
                             : ". Compare the names and addresses in this list (--voters) with the present setting of"
                                     + " the nodes, and start the nodes. A voter whose application cannot run can be"
                                     + " started as a witness with its directory (docs/operations/voters.md)."
- + " If most voters have"
+                                    + " If most voters have"
                                     + " lost their disks, " + RecoverLine.ADVICE);
             Map<Boolean, List<String>> byAnswer = status.voters().stream()
                     .collect(Collectors.partitioningBy(

@@ -61,7 +61,7 @@ public final class SqlErrors {
 
     private static String create(String createTable) {
         return " (disposable instances need both handover_store and handover_archive,"
- + " see docs/operations/database.md), create it"
+                + " see docs/operations/database.md), create it"
                 + " with: " + createTable.replaceAll("\\s+", " ");
     }
 
