@@ -124,7 +124,8 @@ class ManualFragmentsTest {
                 Client client = new Client(), clientA = client, clientB = client, clientC = client;
                 String item = "tea";
                 ExecutorService executor = ForkJoinPool.commonPool(), pool = executor;
-                javax.sql.DataSource dataSource = new DriverManagerDataSource("jdbc:h2:mem:fragments;DB_CLOSE_DELAY=-1");
+                javax.sql.DataSource dataSource =
+                        new DriverManagerDataSource("jdbc:h2:mem:fragments;DB_CLOSE_DELAY=-1");
                 MeterRegistry registry = new SimpleMeterRegistry();
                 CompletableFuture<Object> billed = new CompletableFuture<>();
                 void bill(Object connectionOrEpoch) { billed.complete(connectionOrEpoch); }

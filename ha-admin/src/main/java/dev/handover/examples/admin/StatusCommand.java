@@ -171,9 +171,9 @@ final class StatusCommand {
                     ? new IOException(
                             reason + ". The nodes are found through "
                                     + (name.isPlural() ? "them. Until they are back" : "it. Until it is back")
-                                    + ", a group commits only while all"
-                                    + " of its in-sync nodes run: the log of its leader, and the leader's operations"
-                                    + " page or /ready, say whether it does. While the store can return,"
+                                    + ", a group commits only while its leader and the followers that it waits for run."
+                                    + " The leader's log, operations page and /ready say whether it does."
+                                    + " While the store can return,"
                                     + " restart no node",
                             e)
                     : e;

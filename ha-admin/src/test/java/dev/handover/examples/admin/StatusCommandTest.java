@@ -169,7 +169,7 @@ class StatusCommandTest {
         assertThat(away.code()).isEqualTo(Admin.FAILED);
         assertThat(away.out()).startsWith("Unknown. No group is known to serve.");
         assertThat(away.err())
-                .contains("ZooKeeper did not answer", "a group commits only while all of its in-sync nodes run");
+                .contains("ZooKeeper did not answer", "a group commits only while its leader and the followers");
     }
 
     private static VersionedConfiguration read(ConfigurationStore store) throws Exception {
