@@ -94,7 +94,8 @@ final class Commands {
                     Archives.OPTION,
                     "STORE",
                     "file:/mnt/backup or s3://bucket/prefix, as in the setting of the nodes; or database, for the archive of"
-                            + " disposable instances in --database; default: the one that the nodes have published. Needed while the configuration store"
+                            + " disposable instances in --database; default: the one that the nodes"
+                            + " have published. Needed while the configuration store"
                             + " is down"),
             of(Archives.KEYS, "FILE", "for an encrypted archive: one line NAME:KEY for each key"));
 
@@ -150,7 +151,8 @@ final class Commands {
             new Command(
                     "plan",
                     "writes the recovery plan of the cluster to stdout, in Markdown",
-                    "The plan says what runs where and what each failure does. It has the commands of each recovery with the names and"
+                    "The plan says what runs where and what each failure does. It has"
+                            + " the commands of each recovery with the names and"
                             + " places of this cluster. It begins with the verdict of 'status'. Keep"
                             + " the plan outside the"
                             + " cluster.",
@@ -171,7 +173,8 @@ final class Commands {
                             List.of(
                                     word(
                                             "[FILE]",
-                                            "the records of an election, or an earlier export, to read instead of a cluster"),
+                                            "the records of an election, or an earlier export,"
+                                                    + " to read instead of a cluster"),
                                     flag("--csv", "a table for people instead, which cannot be checked later")),
                             CLUSTER)),
             new Command(
@@ -198,9 +201,12 @@ final class Commands {
                                     of(
                                             "--kind",
                                             CommandOption.KIND,
-                                            "'hand-over' (the default) transfers the leadership, as a deployment does. 'isolate' cuts"
-                                                    + " the leader's connections to the other nodes for some seconds. 'exit' ends"
-                                                    + " the leader's process as if it was killed; it needs the drill setting 'supervised'"),
+                                            "'hand-over' (the default) transfers the leadership, as"
+                                                    + " a deployment does. 'isolate' cuts"
+                                                    + " the leader's connections to the other nodes for"
+                                                    + " some seconds. 'exit' ends"
+                                                    + " the leader's process as if it was killed; it needs"
+                                                    + " the drill setting 'supervised'"),
                                     flag("--dry-run", "says what it would do, and why it would be refused"),
                                     BY),
                             CLUSTER)),
@@ -273,7 +279,8 @@ final class Commands {
                     "drain",
                     "gives away the leadership of all groups that a node leads",
                     "For a planned restart: each group is transferred to the best other node while callers are served, and the"
-                            + " node is given no leadership until it is restarted or resumed. Shows the new leader of each group, or why it could not be transferred within 10 s.",
+                            + " node is given no leadership until it is restarted or resumed. Shows the new leader"
+                            + " of each group, or why it could not be transferred within 10 s.",
                     all(
                             List.of(word(NODE, "the node to drain"), flag("--resume", "lets the node lead again")),
                             CLUSTER)),
@@ -293,7 +300,8 @@ final class Commands {
             new Command(
                     "member admit",
                     "lets a node in again that was removed",
-                    "Asks the leader. It is refused for a node that was not removed, because such a node can simply start.",
+                    "Asks the leader. It is refused for a node that was not"
+                            + " removed, because such a node can simply start.",
                     all(List.of(GROUP, required("--node", NODE, "the node to admit")), CLUSTER)),
             new Command(
                     "map list",
@@ -303,7 +311,8 @@ final class Commands {
             new Command(
                     "map get",
                     "prints one value of a shared map",
-                    "Exit code 1 says that the key has no value. With --json, the value is exact: in 'value' if it is UTF-8, and"
+                    "Exit code 1 says that the key has no value. With --json, the"
+                            + " value is exact: in 'value' if it is UTF-8, and"
                             + " otherwise in 'hex'. " + ESCAPES,
                     all(List.of(word("MAP", "name of the map"), word("KEY", "the key")), SHARED)),
             new Command("counter list", "lists the shared counters", "Those that are 0 are left out.", PAGE),
@@ -328,7 +337,8 @@ final class Commands {
                     "lists snapshots and entries",
                     "Changes nothing. The complete snapshots come first, with the newest at the "
                             + "top. If the log is "
-                            + "damaged, it lists the entries before the damage, names the damage, and exits with 1. With the options of a cluster,"
+                            + "damaged, it lists the entries before the damage, names the damage,"
+                            + " and exits with 1. With the options of a cluster,"
                             + " entries that the group skips are marked.",
                     all(
                             List.of(
@@ -372,7 +382,8 @@ final class Commands {
                     "begins a new history with this stopped node's log; 'recover' is simpler",
                     "Use it when all in-sync replicas are lost for good, or all but one that waits for "
                             + "another. Says what may be lost"
-                            + " and asks for the group's name. It refuses if no recovery is needed. If it was interrupted, run it again.",
+                            + " and asks for the group's name. It refuses if no recovery is"
+                            + " needed. If it was interrupted, run it again.",
                     all(
                             List.of(
                                     STOPPED,
@@ -461,8 +472,10 @@ final class Commands {
                     "store copy",
                     "moves a stopped cluster to another store through witnesses; 'store move' is simpler",
                     "Stop all nodes. If one store is voters, start a witness for each voter, with the id and the data "
-                            + "directory of its node: 'java -cp \"app/lib/*\" dev.handover.netty.Witness a 0.0.0.0:7101 LIST "
-                            + "DIRECTORY --new-store'. Run this command with the options of both stores, stop the witnesses, and start the"
+                            + "directory of its node: 'java -cp \"app/lib/*\""
+                            + " dev.handover.netty.Witness a 0.0.0.0:7101 LIST "
+                            + "DIRECTORY --new-store'. Run this command with the options of"
+                            + " both stores, stop the witnesses, and start the"
                             + " nodes with the new setting. Their data stays as it is. It copies configurations, boot counters"
                             + " and records. It refuses while a node runs with a group, and if the new place has other groups."
                             + " Then it marks the old place, where no node can continue any more. If it was interrupted, run it"
@@ -474,7 +487,9 @@ final class Commands {
                     "shows the settings that apply, and where each one comes from",
                     "Each option of this command is also a variable (HA_ADMIN_TLS_KEY) and a line in the "
                             + "file of --settings (tls-key=FILE). Paths in the file are relative to it."
-                            + " Options override variables, and variables override the file. 'address', 'database', 'voters' and 'zookeeper' count as one setting, together with the cluster names beside them."
+                            + " Options override variables, and variables override the file. 'address', 'database',"
+                            + " 'voters' and 'zookeeper' count as one setting, together with the cluster names beside"
+                            + " them."
                             + " Credentials can only be variables or lines: database-username, database-password, "
                             + "zookeeper-username, zookeeper-password, zookeeper-trust-password and "
                             + "zookeeper-key-password. The variables of the first four may also begin with "

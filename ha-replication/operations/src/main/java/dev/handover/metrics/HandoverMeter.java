@@ -23,7 +23,8 @@ enum HandoverMeter {
     STALLED(
             "handover.stalled",
             "",
-            "1 if this replica leads and has committed nothing for three seconds. Either an in-sync replica does not answer and cannot be removed, or the leader's disk hangs",
+            "1 if this replica leads and has committed nothing for three seconds. Either an in-sync"
+                    + " replica does not answer and cannot be removed, or the leader's disk hangs",
             status -> flag(status.stalled() != null)),
     EPOCH(
             "handover.epoch",
@@ -82,7 +83,8 @@ enum HandoverMeter {
     CLOCK_DIFFERENCE(
             "handover.clock.difference",
             "seconds",
-            "how far this node's clock is ahead of the time that the leader gives to entries; negative if it is behind, and 0 up to a second",
+            "how far this node's clock is ahead of the time that the leader gives to"
+                    + " entries; negative if it is behind, and 0 up to a second",
             status -> status.clockDifferenceMillis() / 1000.0),
     FAULTED("handover.faulted", "", "1 if the replica has stopped itself", status -> flag(status.fault() != null)),
     TAKE_OVER(
@@ -134,7 +136,8 @@ enum HandoverMeter {
     STORE_REACHABLE(
             "handover.store.reachable",
             "",
-            "1 if the configuration store answers this node; 0 if it has not answered for three seconds, or refuses the node",
+            "1 if the configuration store answers this node; 0 if it has not"
+                    + " answered for three seconds, or refuses the node",
             "group",
             "node"),
     STORE_ROLLED_BACK(
@@ -157,7 +160,8 @@ enum HandoverMeter {
     SLOW(
             "handover.slow",
             "",
-            "1 if this node counts as slow: it was at least four times slower than the others for some time, and has not yet recovered for long enough",
+            "1 if this node counts as slow: it was at least four times slower than the"
+                    + " others for some time, and has not yet recovered for long enough",
             "node"),
     ARCHIVE_BEHIND(
             "handover.archive.behind",
@@ -168,7 +172,8 @@ enum HandoverMeter {
     ARCHIVE_AGE(
             "handover.archive.age",
             "seconds",
-            "age of the newest state that can be restored, or 0 if that is the present state; if the archive has not answered since the start, the time since then; only with an archive",
+            "age of the newest state that can be restored, or 0 if that is the present state; if the"
+                    + " archive has not answered since the start, the time since then; only with an archive",
             "group",
             "node"),
     ARCHIVE_INTERVAL(
@@ -198,7 +203,8 @@ enum HandoverMeter {
     SHARED_CAPACITY(
             "handover.shared.capacity",
             "bytes",
-            "size beyond which writes that add data are refused: a quarter of the smallest heap, minus its other shared states; NaN until an instance has announced its heap",
+            "size beyond which writes that add data are refused: a quarter of the smallest heap, minus"
+                    + " its other shared states; NaN until an instance has announced its heap",
             "group",
             "node"),
     SHARED_MAPS("handover.shared.maps", "maps", "shared maps that have entries", "group", "node"),
@@ -251,14 +257,16 @@ enum HandoverMeter {
     PROOF_GOOD(
             "handover.proof.good",
             "",
-            "1 if the application last survived this failure within the target and not too long ago, else 0; NaN if that was never measured",
+            "1 if the application last survived this failure within the target and not"
+                    + " too long ago, else 0; NaN if that was never measured",
             "failure",
             "node"),
     INCIDENTS_OPEN("handover.incidents.open", "incidents", "open incidents of the cluster", "node"),
     CLOCK_ERROR(
             "handover.clock.error",
             "seconds",
-            "how far this node's clock is ahead of those of most nodes; negative if it is behind, and 0 if it is not known to be wrong",
+            "how far this node's clock is ahead of those of most nodes; negative if"
+                    + " it is behind, and 0 if it is not known to be wrong",
             "node"),
     CLOCK_SPREAD(
             "handover.clock.spread",
@@ -359,7 +367,8 @@ enum HandoverMeter {
     PARTITIONS_AWAITED(
             "handover.partitions.awaited",
             "instances",
-            "instances that are expected back, or are not in sync everywhere yet; meanwhile only necessary moves are made",
+            "instances that are expected back, or are not in sync everywhere"
+                    + " yet; meanwhile only necessary moves are made",
             "partitions",
             "node"),
     PARTITIONS_DRAINING(

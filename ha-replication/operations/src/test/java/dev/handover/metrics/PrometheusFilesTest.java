@@ -247,7 +247,8 @@ class PrometheusFilesTest {
                         "180m",
                         "HandoverProofMissing",
                         "{severity: warning, failure: killed}",
-                        "the last proof of surviving 'killed' is too old (90 days, or handover.continuity.max-proof-age), or missed its target");
+                        "the last proof of surviving 'killed' is too old (90 days, or"
+                                + " handover.continuity.max-proof-age), or missed its target");
         testRules(test);
     }
 
