@@ -124,10 +124,11 @@ final class Commands {
                     "shows the leaders, the in-sync replicas, the problems and the verdict",
                     "Each replica has a line with its role, indexes and fault, or the reason why its node"
                             + " does not answer. 'missing' lists the nodes that have started with a group and are "
-                            + "not in sync, or have no current copy on a following site. 'problems' lists what has "
-                            + "lasted for a second: a leader that does not serve, an in-sync replica or voter that "
+                            + "not in sync, or have no current copy on a following site. The 'problems' of a group "
+                            + "have lasted for a second: a leader that does not serve, an in-sync replica that "
                             + "does not answer, a replica that has stopped itself, too few in-sync replicas, a "
-                            + "configuration store or second site that is behind, and wrong clocks. Problems give "
+                            + "configuration store or second site that is behind, and wrong clocks. A voter that "
+                            + "does not answer is a problem of the whole cluster. Problems give "
                             + "exit code 4. The verdict can be Critical without them, so scripts should read "
                             + "'verdict.state' from --json.",
                     all(List.of(ANY_GROUP), CLUSTER)),
