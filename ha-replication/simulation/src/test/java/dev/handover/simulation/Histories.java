@@ -69,14 +69,17 @@ final class Histories {
         for (GroupId group : world.groups) {
             Row row = rowOf(group);
             if (row != null && rows.put(group, row) != row) {
-                VersionedConfiguration now = GroupRecord.configuration(
-                        new Register(Ballot.NONE, Ballot.NONE.process(), row.stamp(), row.version(), row.content()));
+                VersionedConfiguration now = GroupRecord.configuration(register(row));
                 Configuration before = now == null ? stored.remove(group) : stored.put(group, now.configuration());
                 if (checks && now != null && before != null) {
                     changed(group, before, now.configuration());
                 }
             }
         }
+    }
+
+    private static Register register(Row row) {
+        return new Register(Ballot.NONE, Ballot.NONE.process(), row.stamp(), row.version(), row.content());
     }
 
     private Row rowOf(GroupId group) {
@@ -152,6 +155,12 @@ final class Histories {
 
     boolean isPresent(GroupId group, Configuration configuration) {
         return stored.containsKey(group) && stored.get(group).nonce().equals(configuration.nonce());
+    }
+
+    /** Returns whether a stored group waits for a new history after a rollback. Its replicas keep their roles. */
+    boolean isFrozen(GroupId group) {
+        DisposableGroup disposable = DisposableGroup.of(register(rows.get(group)));
+        return disposable != null && disposable.isFrozen();
     }
 
     boolean isMember(GroupId group, ReplicaId replica) {

@@ -72,11 +72,12 @@ final class Platform {
         return 1 + MOST_DRIFT * Plan.pick(world.random, List.of(-1.0, 1.0, world.random.nextDouble(-1, 1)));
     }
 
-    /** Returns whether the replicas of an instance have the stored configurations, whose members all run. */
+    /** Returns whether the replicas of an instance have the stored, unfrozen configurations, whose members all run. */
     boolean isCurrent(Instance instance) {
         return instance.logs().stream().allMatch(log -> {
             Configuration known = log.status().configuration();
             return histories.isPresent(log.group(), known)
+                    && !histories.isFrozen(log.group())
                     && members(log.group()).size() == known.inSync().size();
         });
     }
@@ -126,9 +127,12 @@ final class Platform {
 
     /** Restores a backup. Connections usually break, but not behind every proxy. */
     void restore(SimulatedDatabase.Backup backup) {
+        restore(backup, world.random.nextInt(4) > 0);
+    }
+
+    void restore(SimulatedDatabase.Backup backup, boolean restarts) {
         world.note("the database is restored from its backup");
         restoredNanos = world.now();
-        boolean restarts = world.random.nextInt(4) > 0;
         if (restarts) {
             database.stop();
             world.sleep(world.random.nextInt(3000));

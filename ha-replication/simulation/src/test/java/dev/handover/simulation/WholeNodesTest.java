@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Repetitions;
 import dev.handover.simulation.Runs.Result;
+import dev.handover.testkit.internal.database.SimulatedDatabase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,14 +17,19 @@ import org.junit.jupiter.api.Timeout;
  * nodes.failures}, {@code nodes.log}.
  */
 class WholeNodesTest {
+    /** Null for many seeds. Both methods run it, so that neither passes without having run a world. */
+    private static final Long ONLY_SEED = Long.getLong("nodes.seed");
 
     @Test
     @Tag(Repetitions.SAMPLED)
     @Timeout(86_400)
     void shouldKeepThePromisesOfTheManual() {
-        Long only = Long.getLong("nodes.seed");
-        long first = only != null ? only : Long.getLong("nodes.first", Math.floorMod(Repetitions.seed(), 1L << 40));
-        long seeds = only != null ? 1 : Long.getLong("nodes.seeds", Repetitions.of(15, 100, 2000));
+        if (ONLY_SEED != null) {
+            run(ONLY_SEED, 1);
+            return;
+        }
+        long first = Long.getLong("nodes.first", Math.floorMod(Repetitions.seed(), 1L << 40));
+        long seeds = Long.getLong("nodes.seeds", Repetitions.of(15, 100, 2000));
         run(first, seeds);
     }
 
@@ -31,8 +37,37 @@ class WholeNodesTest {
     @Tag(Repetitions.SAMPLED)
     @Timeout(86_400)
     void shouldKeepThemWithTheDatabase() {
+        if (ONLY_SEED != null) {
+            run(ONLY_SEED, 1);
+            return;
+        }
         long seeds = Long.getLong("nodes.database.seeds", Repetitions.of(15, 100, 2000));
         run(-Math.floorMod(Repetitions.seed(), 1L << 40) - seeds, seeds);
+    }
+
+    /** A leader that is elected before it notices the restore freezes a configuration that all replicas know. */
+    @Test
+    void shouldServeOnceInSyncAfterATransferThatFollowsARestore() {
+        Result result = Runs.run(-46, world -> {
+            Outages.prepareLogs(world);
+            SimulatedDatabase.Backup backup = world.platform.database.backup();
+            world.sleep(6000);
+            Disturbances.Period silence = world.disturbances.begin(Disturbances.Kind.SILENCE, world.machines());
+            Disturbances.Period away = world.disturbances.begin(Disturbances.Kind.DATABASE, List.of());
+            try (silence;
+                    away) {
+                world.platform.restore(backup, false);
+                Instance leader = world.anyLeader();
+                leader.spawn("operator", () -> leader.logs().forEach(log -> log.handOver()));
+                world.await(Duration.ofSeconds(10), () -> "a group is frozen", () -> world.groups.stream()
+                        .anyMatch(world.platform.histories::isFrozen));
+                assertThat(world.isInSync()).isFalse();
+                world.awaitInSync();
+            }
+            world.ledger.checkLoss();
+        });
+
+        assertThat(result.failure()).isNull();
     }
 
     private static void run(long first, long seeds) {
