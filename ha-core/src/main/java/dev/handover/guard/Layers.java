@@ -57,6 +57,7 @@ final class Layers {
     private final @Nullable AdaptiveBulkhead adaptive;
     private final OpenUntil openUntil;
     private final HungProbes probes;
+    private final BreakerLog breakerLog;
     private volatile long meanNanos;
 
     /** When an open breaker permits calls again, as it was calculated when the breaker opened. */
@@ -108,6 +109,7 @@ final class Layers {
         this.retry = retry;
         this.notCarriedOut = notCarriedOut;
         probes = new HungProbes(time);
+        breakerLog = new BreakerLog(name, time);
         adaptive = bulkhead instanceof AdaptiveBulkhead found ? found : null;
         deadlines = limiter == null
                 ? null
@@ -124,6 +126,7 @@ final class Layers {
     Bulkhead enter(boolean control, boolean pastBreaker) {
         if (breaker != null && !pastBreaker && !breaker.tryAcquirePermission()) {
             probes.refused(breaker);
+            breakerLog.check(breaker);
             throw new GuardOpenException(name, breaker.getState().toString(), closedAgainIn(breaker));
         }
         if (bulkhead == null || bulkhead.tryAcquirePermission()) {
@@ -240,6 +243,9 @@ final class Layers {
         if (layer != null) {
             try {
                 event.accept(layer);
+                if (layer == breaker && breaker != null) {
+                    breakerLog.check(breaker);
+                }
             } catch (Throwable e) {
                 LOG.error("guard '{}': a predicate or listener of {} failed", name, layer, e);
                 if (layer == breaker && breaker != null) {

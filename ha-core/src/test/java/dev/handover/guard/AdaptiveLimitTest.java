@@ -3,7 +3,9 @@ package dev.handover.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
@@ -28,6 +30,20 @@ class AdaptiveLimitTest {
             most = Math.max(most, gradient.limit());
         }
         return most;
+    }
+
+    @Test
+    void shouldAdmitAFirstBurstUpToTheInitialLimit() {
+        assertThat(admittedOfFifty(Guard.named("a"))).isEqualTo(20);
+        AdaptiveLimit larger = new AdaptiveLimit(50, 4, 200, Duration.ofMillis(100), 1.5);
+        assertThat(admittedOfFifty(Guard.named("a").bulkhead(larger))).isEqualTo(50);
+    }
+
+    private static long admittedOfFifty(GuardBuilder builder) {
+        Guard guard = builder.time(new ManualTime()).build();
+        return IntStream.range(0, 50)
+                .filter(i -> !guard.stage(CompletableFuture::new).isDone())
+                .count();
     }
 
     @Test

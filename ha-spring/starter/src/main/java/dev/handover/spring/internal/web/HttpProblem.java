@@ -6,6 +6,7 @@ import dev.handover.HandoverException;
 import dev.handover.LastCopyException;
 import dev.handover.ReplicaClosedException;
 import dev.handover.ReplicaFaultedException;
+import dev.handover.guard.GuardRefusedException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -146,11 +147,21 @@ record HttpProblem(HttpStatus status, Advice advice, String detail, @Nullable Du
 
     /**
      * Logs the exception, because the client does not get its message. Refusals are normal and can be frequent, so they
-     * are logged at DEBUG.
+     * are logged at DEBUG, except a few that name the guard.
      */
-    void log(Logger log, String method, String path, Throwable failure) {
+    void log(Logger log, GuardRefusals refusals, String method, String path, Throwable failure) {
         if (advice == Advice.MAY_APPLY_TWICE) {
             log.warn("{} {} is answered with {}: {}", method, path, status.value(), failure.toString());
+            return;
+        }
+        GuardRefusedException refusal = refusals.select(failure);
+        if (refusal != null) {
+            log.warn(
+                    "{} {} is answered with {}: {}. This is logged once a minute; see docs/guides/guards.md",
+                    method,
+                    path,
+                    status.value(),
+                    refusal.getMessage());
         } else {
             log.debug("{} {} is answered with {}", method, path, status.value(), failure);
         }

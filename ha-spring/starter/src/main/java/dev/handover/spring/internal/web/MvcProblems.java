@@ -25,6 +25,7 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 public final class MvcProblems implements HandlerExceptionResolver, Ordered {
     private static final Logger LOG = Loggers.of(MvcProblems.class);
 
+    private final GuardRefusals refusals = new GuardRefusals(System::nanoTime);
     private final ObjectProvider<RequestMappingHandlerAdapter> adapters;
 
     public MvcProblems(ObjectProvider<RequestMappingHandlerAdapter> adapters) {
@@ -43,7 +44,7 @@ public final class MvcProblems implements HandlerExceptionResolver, Ordered {
         if (problem == null) {
             return null;
         }
-        problem.log(LOG, request.getMethod(), request.getRequestURI(), failure);
+        problem.log(LOG, refusals, request.getMethod(), request.getRequestURI(), failure);
         response.setStatus(problem.status().value());
         String retryAfter = problem.retryAfterSeconds();
         if (retryAfter != null) {

@@ -29,6 +29,8 @@ public final class ProblemFilter implements Filter, Ordered {
     /** Comes before the filter of Spring Session, and after those that observe requests. */
     private static final int ORDER = HIGHEST_PRECEDENCE + 40;
 
+    private final GuardRefusals refusals = new GuardRefusals(System::nanoTime);
+
     @Override
     public int getOrder() {
         return ORDER;
@@ -48,7 +50,7 @@ public final class ProblemFilter implements Filter, Ordered {
                     || !(response instanceof HttpServletResponse answer)) {
                 throw e;
             }
-            problem.log(LOG, asked.getMethod(), asked.getRequestURI(), e);
+            problem.log(LOG, refusals, asked.getMethod(), asked.getRequestURI(), e);
             write(problem, answer);
         }
     }

@@ -21,6 +21,7 @@ public final class WebFluxProblems implements WebExceptionHandler, Ordered {
     private static final Logger LOG = Loggers.of(WebFluxProblems.class);
     private static final ResolvableType BODY = ResolvableType.forClass(ProblemDetail.class);
 
+    private final GuardRefusals refusals = new GuardRefusals(System::nanoTime);
     private final ServerCodecConfigurer codecs;
     private final int order;
 
@@ -42,7 +43,7 @@ public final class WebFluxProblems implements WebExceptionHandler, Ordered {
             return Mono.error(failure);
         }
         ServerHttpRequest request = exchange.getRequest();
-        problem.log(LOG, request.getMethod().name(), request.getURI().getRawPath(), failure);
+        problem.log(LOG, refusals, request.getMethod().name(), request.getURI().getRawPath(), failure);
         response.setStatusCode(problem.status());
         response.getHeaders().clearContentHeaders();
         String retryAfter = problem.retryAfterSeconds();

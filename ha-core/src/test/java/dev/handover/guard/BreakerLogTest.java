@@ -1,0 +1,72 @@
+package dev.handover.guard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+class BreakerLogTest {
+    private final Logger logger = (Logger) LoggerFactory.getLogger(Guard.class);
+    private final Level level = logger.getLevel();
+    private final ListAppender<ILoggingEvent> appender = new ListAppender<>();
+    private final ManualTime time = new ManualTime();
+    private final Guard guard = Guard.named("logged").time(time).build();
+
+    @BeforeEach
+    void listen() {
+        appender.start();
+        logger.setLevel(Level.INFO);
+        logger.addAppender(appender);
+    }
+
+    @AfterEach
+    void end() {
+        logger.detachAppender(appender);
+        logger.setLevel(level);
+    }
+
+    @Test
+    void shouldLogTheBeginningAndTheEndOfALongOutage() {
+        calls(true, 31);
+        assertThat(lines()).singleElement().asString().contains("[WARN]", "is open", "10 calls, 10 failed");
+        calls(true, 31);
+        calls(false, 0);
+        assertThat(lines()).hasSize(2).last().asString().contains("[INFO]", "permits calls again");
+    }
+
+    @Test
+    void shouldDelayTheWarningOfABreakerThatOpensAgainAtOnce() {
+        calls(true, 2);
+        calls(false, 0);
+        guard.circuitBreaker().orElseThrow().transitionToForcedOpenState();
+        calls(false, 8);
+        assertThat(lines()).hasSize(2);
+        calls(false, 0);
+        assertThat(lines()).hasSize(3).last().asString().contains("opened by hand");
+    }
+
+    private void calls(boolean fail, int secondsAfterwards) {
+        for (int i = 0; i < 10; i++) {
+            guard.stage(() ->
+                    fail ? CompletableFuture.failedFuture(new IOException()) : CompletableFuture.completedFuture(1));
+        }
+        time.advance(Duration.ofSeconds(secondsAfterwards));
+    }
+
+    private List<String> lines() {
+        return appender.list.stream()
+                .map(Object::toString)
+                .filter(line -> line.contains("'logged'"))
+                .toList();
+    }
+}
