@@ -112,7 +112,7 @@ public final class BlueGreen implements AutoCloseable {
         board = new ReportBoard(instance, this::tick);
         conductor = new Conductor(instance, settings.analysis, board, settings.initiallyLive, this::tick);
         participant = new Participant(instance, hooks, settings.takeOver || settings.autoSwitch > 0);
-        liveWatch = new LiveWatch(instance);
+        liveWatch = new LiveWatch(instance, settings.takeOver);
         initiative = new Initiative(
                 instance.service(), instance.colour(), instance.version(), settings.takeOver, settings.autoSwitch);
         plans.add(settings.plans);

@@ -19,8 +19,13 @@ final class LiveWatch {
     private static final Duration FIRST_DELAY = Duration.ofSeconds(30);
     /** Applies while live instances are in sync but refuse traffic, as they do during their start. */
     private static final Duration REFUSAL_DELAY = Duration.ofSeconds(30);
+    /** Time for an automatic take-over, during which the log does not ask an operator to act. */
+    private static final Duration TAKE_OVER_TIME = DELAY.multipliedBy(2);
 
     private final Instance instance;
+    private final Duration warningDelay;
+    private long outageNanos;
+    private boolean warned;
     private long servedNanos;
     private long presentNanos;
     private long unableNanos;
@@ -28,8 +33,9 @@ final class LiveWatch {
     private String versions = "";
     private volatile String outage = "";
 
-    LiveWatch(Instance instance) {
+    LiveWatch(Instance instance, boolean takesOver) {
         this.instance = instance;
+        warningDelay = takesOver ? TAKE_OVER_TIME : Duration.ZERO;
         servedNanos = instance.now();
         presentNanos = servedNanos;
         unableNanos = servedNanos;
@@ -85,6 +91,11 @@ final class LiveWatch {
             outage = "the live colour " + record.live() + " of service " + instance.service()
                     + " has no instance that can serve; " + (gone ? "start one" : "check the readiness of " + live)
                     + ", or switch to another colour";
+            outageNanos = now;
+            warned = false;
+        }
+        if (!outage.isEmpty() && !warned && now - outageNanos >= warningDelay.toNanos()) {
+            warned = true;
             LOG.warn("{} {}", instance.label(), outage);
         }
     }

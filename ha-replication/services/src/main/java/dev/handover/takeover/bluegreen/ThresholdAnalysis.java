@@ -67,6 +67,9 @@ public record ThresholdAnalysis(
                     Verdict.UNDECIDED,
                     "only " + since.requests() + " of " + minRequests + " requests that a verdict needs" + figures);
         }
+        if (since.requests() == 0) {
+            return new Finding(Verdict.PASS, "not compared: the new version had no requests" + figures);
+        }
         if (SequentialTest.isAbove(allowedErrors(before), since.errors(), since.requests())) {
             return new Finding(Verdict.FAIL, "more errors than before" + figures);
         }
@@ -77,8 +80,11 @@ public record ThresholdAnalysis(
             if (slower(before, since, 0.95, tailFactor)) {
                 return new Finding(Verdict.FAIL, "slower than before in the 95th percentile" + figures);
             }
+            return new Finding(Verdict.PASS, "as good as before" + figures);
         }
-        return new Finding(Verdict.PASS, "as good as before" + figures);
+        return new Finding(
+                Verdict.PASS,
+                "no proof of more errors; the old version had too few requests to compare latencies" + figures);
     }
 
     private double allowedErrors(TrafficSample before) {

@@ -57,6 +57,18 @@ class TrafficTest {
     }
 
     @Test
+    void shouldNotClaimAComparisonWithoutRequests() {
+        SwitchAnalysis analysis = ThresholdAnalysis.defaults().withMinRequests(0);
+        TrafficSample some = sample(100, MILLI, 0);
+        SwitchAnalysis.Finding idle = analysis.judge(some, TrafficSample.none(), Duration.ZERO);
+        assertThat(idle.verdict()).isEqualTo(Verdict.PASS);
+        assertThat(idle.reason()).startsWith("not compared");
+        assertThat(analysis.judge(TrafficSample.none(), some, Duration.ZERO).reason())
+                .contains("too few requests");
+        assertThat(analysis.judge(some, some, Duration.ZERO).reason()).startsWith("as good as before");
+    }
+
+    @Test
     void shouldKeepLatenciesToAFifth() {
         for (long nanos : new long[] {1000, 1500, 3 * MILLI, 77 * MILLI, 5 * SECOND}) {
             TrafficSample sample = sample(1, nanos, 0);

@@ -5,6 +5,9 @@ import static dev.handover.takeover.bluegreen.TestService.result;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -29,12 +32,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** What a colour covers, and what happens without an operator. */
 @Timeout(120)
 @Simulated
 class WholeInstanceTest {
     private final TestService service = new TestService();
+    private final Logger logger = (Logger) LoggerFactory.getLogger(LiveWatch.class);
+    private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
 
     WholeInstanceTest() {
         service.colourSettings = builder -> builder.tick(Duration.ofMillis(100));
@@ -42,6 +48,7 @@ class WholeInstanceTest {
 
     @AfterEach
     void end() {
+        logger.detachAppender(warnings);
         service.close();
     }
 
@@ -228,6 +235,8 @@ class WholeInstanceTest {
             default -> {}
         }
         GroupLeadership job = job("b1", "billing");
+        warnings.start();
+        logger.addAppender(warnings);
 
         service.kill("g1");
         pass(7);
@@ -235,6 +244,9 @@ class WholeInstanceTest {
         assertThat(blue.blueGreen.isLive()).isEqualTo(obstacle.equals("nothing"));
         assertThat(blue.blueGreen.outage().isEmpty()).isEqualTo(obstacle.equals("nothing"));
         assertThat(runs(job)).isEqualTo(!obstacle.equals("rejection"));
+        assertThat(warnings.list).hasSize(obstacle.equals("setting") ? 1 : 0);
+        pass(10);
+        assertThat(warnings.list).hasSize(obstacle.equals("nothing") ? 0 : 1);
     }
 
     @Test

@@ -61,7 +61,8 @@ public final class Traffic {
         return count >= SEVERAL
                         && nanoTime.getAsLong() - progressNanos > HANG.toNanos()
                         && overdue.byRoute().values().stream().anyMatch(unanswered -> unanswered > 0)
-                ? Optional.of(count + " requests are running, and none has ended for " + HANG.toSeconds() + " s")
+                ? Optional.of(count + " requests are running, and none has ended for " + HANG.toSeconds()
+                        + " s. If they are long polls, make them asynchronous or flush their headers first")
                 : Optional.empty();
     }
 

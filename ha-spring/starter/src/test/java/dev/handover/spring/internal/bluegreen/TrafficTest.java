@@ -59,7 +59,9 @@ class TrafficTest {
 
         seconds = 71;
         traffic.enter();
-        assertThat(traffic.hang()).hasValue("4 requests are running, and none has ended for 10 s");
+        assertThat(traffic.hang())
+                .hasValue("4 requests are running, and none has ended for 10 s. If they are long polls,"
+                        + " make them asynchronous or flush their headers first");
         streams.set(true);
         assertThat(traffic.hang()).isEmpty();
         streams.set(false);
