@@ -33,6 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -114,6 +115,23 @@ class PartitionJobsTest {
         instances.stop("b");
         assertThat(b.tokens()).containsOnlyKeys(moved);
         Await.until("a continues", () -> a.tokens().get(moved) > b.tokens().get(moved));
+    }
+
+    static class LongStart {
+        @Bean
+        ApplicationRunner consumer(Partitions parcels, Shipping shipping) {
+            return arguments -> {
+                Await.get(parcels.log(0).awaitInSync(Duration.ofSeconds(30)));
+                Await.until(
+                        "both partitions run meanwhile", () -> shipping.tokens().size() == 2);
+            };
+        }
+    }
+
+    @Test
+    void shouldRunTheJobsOfPartitionsThatABlockingRunnerHasJoined() {
+        var a = start("a", Scheduling.class, PartitionsBeanTest.Parcels.class, Shipping.class, LongStart.class);
+        assertThat(a.getBean(Shipping.class).tokens()).containsOnlyKeys(0, 1);
     }
 
     @Test

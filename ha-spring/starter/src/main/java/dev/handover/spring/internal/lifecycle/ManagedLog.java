@@ -177,6 +177,11 @@ public final class ManagedLog implements ReplicatedLog {
         return joined.isDone() && !joined.isCompletedExceptionally() ? joined.join() : null;
     }
 
+    /** Runs the action once the group has been joined. It must not block. */
+    public void whenJoined(Runnable action) {
+        joined.thenRun(action);
+    }
+
     public StateMachine stateMachine() {
         return stateMachine;
     }

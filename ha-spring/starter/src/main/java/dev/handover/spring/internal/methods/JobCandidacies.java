@@ -50,7 +50,8 @@ final class JobCandidacies {
         }
         if (!declined.isEmpty()) {
             LOG.info(
-                    "This instance leaves the jobs of {} to others, because {}",
+                    "This instance leaves the jobs of {} to others, because {}. They run only if another instance"
+                            + " schedules them",
                     declined,
                     hasScheduler ? "their schedules are switched off" : "it has no @EnableScheduling");
         }

@@ -10,6 +10,7 @@ import dev.handover.replication.GroupLeadership;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.spring.LeaderOnly;
+import dev.handover.spring.internal.lifecycle.ManagedLog;
 import dev.handover.spring.internal.lifecycle.NodeElections;
 import dev.handover.spring.internal.lifecycle.RunningJobs;
 import dev.handover.spring.internal.properties.ZooKeeperTypes;
@@ -125,11 +126,20 @@ public final class LeadershipSources implements DisposableBean {
                     () -> "there is no Partitions bean with the name '" + name + "'; declare one");
             known = IntStream.range(0, bean.count())
                     .mapToObj(bean::log)
-                    .map(log -> add(log.group().value(), log.leadership(), null))
+                    .map(this::addPartition)
                     .toList();
             partitions.put(name, known);
         }
         return known;
+    }
+
+    /** A command joins the partitions. They may lead from then on, so their jobs must not wait for a long start. */
+    private Named addPartition(ReplicatedLog log) {
+        Named partition = add(log.group().value(), log.leadership(), null);
+        if (log instanceof ManagedLog managed) {
+            managed.whenJoined(() -> partition.joined().complete(null));
+        }
+        return partition;
     }
 
     /** Returns the leadership of one partition. */
