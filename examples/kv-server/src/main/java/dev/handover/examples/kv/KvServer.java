@@ -4,7 +4,6 @@ import dev.handover.Configuration;
 import dev.handover.HandoverException;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.coordination.ConfigurationStore;
-import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.examples.kv.resp.Limits;
 import dev.handover.examples.kv.resp.RespServer;
@@ -43,7 +42,6 @@ import org.slf4j.Logger;
 /**
  * One complete node. It consists of the embedded ZooKeeper if there is one, the node, its replica, and the front end.
  */
-@SuppressWarnings("deprecation") // a ZooKeeper without an installation
 final class KvServer implements AutoCloseable {
     /** Additional groups on the same node. */
     @FunctionalInterface
@@ -67,7 +65,6 @@ final class KvServer implements AutoCloseable {
     private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(4);
 
     private static final Duration SESSION_TIMEOUT = Duration.ofMinutes(10);
-    private static final Duration ZOOKEEPER_START_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
     private static final long ANNOUNCE_AGAIN_MILLIS = 500;
     private static final int FRAME_BYTES = Limits.MAX_ENTRY_BYTES + 1024 * 1024;
@@ -80,7 +77,7 @@ final class KvServer implements AutoCloseable {
     private final Deque<AutoCloseable> opened = new ConcurrentLinkedDeque<>();
     private final CompletableFuture<String> fault = new CompletableFuture<>();
     private final KvStateMachine store = new KvStateMachine();
-    private volatile @Nullable EmbeddedZooKeeper zooKeeper;
+    private volatile @Nullable String embeddedAddress;
     private volatile @Nullable NettyTransport transport;
     private volatile @Nullable HaNode node;
     private volatile @Nullable ReplicatedLog log;
@@ -184,13 +181,8 @@ final class KvServer implements AutoCloseable {
     private ConfigurationStore connectToZooKeeper() throws IOException, InterruptedException, TimeoutException {
         String servers = options.zooKeeper();
         if (servers == null) {
-            EmbeddedZooKeeper embedded = keep(EmbeddedZooKeeper.builder()
-                    .dataDirectory(options.data().resolve("zookeeper"))
-                    .clientAddress("127.0.0.1", options.embeddedPort())
-                    .start());
-            embedded.awaitServing(ZOOKEEPER_START_TIMEOUT);
-            zooKeeper = embedded;
-            servers = embedded.connectString();
+            servers = LegacyZooKeeperOption.start(options, this::keep);
+            embeddedAddress = servers;
         }
         return keep(ZooKeeperConfigurationStore.builder(servers)
                 .access(options.access())
@@ -247,8 +239,8 @@ final class KvServer implements AutoCloseable {
         if (port != null) {
             line += " ops=" + text(port.address());
         }
-        EmbeddedZooKeeper embedded = zooKeeper;
-        return embedded == null ? line : line + " zookeeper=" + embedded.connectString();
+        String embedded = embeddedAddress;
+        return embedded == null ? line : line + " zookeeper=" + embedded;
     }
 
     /**

@@ -113,7 +113,8 @@ record Options(
               --voters LIST           the nodes that keep the group's configuration, with their --peer addresses, such as
                                       a=host1:7101,b=host2:7101,c=host3:7101; the same on all nodes. 'self' for a single node
               --zookeeper SERVERS     instead of --voters: connect string, or 'embedded' for a ZooKeeper within this process (port 2181 of
-                                      127.0.0.1, or embedded:PORT; its data below --data): for development
+                                      127.0.0.1, or embedded:PORT; its data below --data).
+                                      'embedded' is deprecated: use --voters
               --zookeeper-username NAME  user that ZooKeeper knows; only that user can use what this node stores there. The
                                       same on all nodes; default: none, and everybody can
               --zookeeper-password FILE  the user's password, the one line in it
