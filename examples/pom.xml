@@ -22,6 +22,7 @@
   </properties>
 
   <modules>
+    <module>harness</module>
     <module>plain-java</module>
     <module>tea-shop</module>
     <module>sharded-counter</module>

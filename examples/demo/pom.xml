@@ -18,6 +18,11 @@
   </properties>
 
   <dependencies>
+    <dependency><!-- starts the processes; an application does not need it -->
+      <groupId>dev.handover</groupId>
+      <artifactId>ha-examples-harness</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <dependency>
       <groupId>dev.handover</groupId>
       <artifactId>ha-election</artifactId>

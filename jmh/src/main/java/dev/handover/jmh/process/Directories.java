@@ -1,13 +1,11 @@
 package dev.handover.jmh.process;
 
+import dev.handover.examples.harness.FileTrees;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /** Creates and removes the directories of a run. */
 public final class Directories {
@@ -34,15 +32,6 @@ public final class Directories {
 
     /** Deletes a directory with its content, if it exists. */
     public static void delete(Path directory) {
-        if (!Files.exists(directory)) {
-            return;
-        }
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        FileTrees.delete(directory);
     }
 }

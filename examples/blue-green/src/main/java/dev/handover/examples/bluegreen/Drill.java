@@ -1,30 +1,25 @@
 package dev.handover.examples.bluegreen;
 
 import dev.handover.NodeId;
+import dev.handover.examples.harness.FileTrees;
+import dev.handover.examples.harness.LocalHttp;
+import dev.handover.examples.harness.Ports;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Switches between two versions of the service under load, and prints what its clients noticed. */
 public final class Drill {
@@ -41,7 +36,7 @@ public final class Drill {
               --slow-ms     makes green that much slower by the order: from 300, it is rolled back; 0
             """;
 
-    private final HttpClient http = HttpClient.newHttpClient();
+    private final LocalHttp http = new LocalHttp(Duration.ofMinutes(5));
     private final PrintStream out;
     private int switches = 4;
     private int rollBackEvery;
@@ -100,10 +95,7 @@ public final class Drill {
         Path directory = Files.createTempDirectory("handover-blue-green-");
         System.setProperty("logback.configurationFile", "blue-green-logback.xml");
         List<HaNode> witnesses = new ArrayList<>();
-        Set<Integer> ports = new TreeSet<>();
-        while (ports.size() < 3) {
-            ports.add(Instances.freePort());
-        }
+        List<Integer> ports = Ports.choose(3);
         String voters =
                 ports.stream().map(port -> "w" + port + "=127.0.0.1:" + port).collect(Collectors.joining(","));
         try (Instances instances = new Instances(directory, voters, bakeMillis)) {
@@ -123,7 +115,7 @@ public final class Drill {
             return drill(instances);
         } finally {
             witnesses.forEach(HaNode::close);
-            delete(directory);
+            FileTrees.delete(directory);
         }
     }
 
@@ -143,14 +135,14 @@ public final class Drill {
                 note(undisturbed, "undisturbed", load);
                 String wanted = live.equals("blue") ? "green" : "blue";
                 boolean back = rollBackEvery > 0 && i % rollBackEvery == 0;
-                String result = back ? switchAndBack(port, wanted, load) : ask("POST", port, "/switch/" + wanted);
+                String result = back ? switchAndBack(port, wanted, load) : http.ask("POST", port, "/switch/" + wanted);
                 out.printf("switch %d to %s: %s%n", i, wanted, result);
                 note(back ? backs : there, back ? "back" : "there", load);
                 rolledBack += result.startsWith("ROLLED_BACK") ? 1 : 0;
                 live = result.replaceAll(".* live=(\\w+) .*", "$1");
             }
         }
-        long stored = Long.parseLong(ask("GET", port, "/orders"));
+        long stored = Long.parseLong(http.ask("GET", port, "/orders"));
         long lost = Math.max(0, load.acknowledged() - stored);
         load.failures().forEach(failure -> out.println("failed: " + failure));
         out.println("orders by version: " + load.byVersion());
@@ -176,23 +168,24 @@ public final class Drill {
         CompletableFuture<String> result = CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return ask("POST", port, "/switch/" + wanted + "?hold");
+                        return http.ask("POST", port, "/switch/" + wanted + "?hold");
                     } catch (IOException | InterruptedException e) {
                         throw new CompletionException(e);
                     }
                 },
                 task -> new Thread(task, "switch").start());
         long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-        while (!result.isDone() && !ask("GET", port, "/status").endsWith("step=BAKE")) {
+        while (!result.isDone() && !http.ask("GET", port, "/status").endsWith("step=BAKE")) {
             if (System.nanoTime() - deadline > 0) {
-                throw new IOException("the new version is not watched after a minute: " + ask("GET", port, "/status"));
+                throw new IOException(
+                        "the new version is not watched after a minute: " + http.ask("GET", port, "/status"));
             }
             Thread.sleep(20);
         }
         Thread.sleep(bakeMillis / 2);
         note(there, "there", load);
         try {
-            ask("POST", port, "/abort");
+            http.ask("POST", port, "/abort");
         } catch (IOException e) { // the switch has ended already; its result says how
             out.println("  not taken back by hand: " + e.getMessage());
         }
@@ -226,26 +219,5 @@ public final class Drill {
                         name,
                         sorted[sorted.length / 2],
                         sorted[sorted.length - 1]);
-    }
-
-    private String ask(String method, int port, String path) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                .timeout(Duration.ofMinutes(5))
-                .method(method, HttpRequest.BodyPublishers.noBody())
-                .build();
-        HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
-        if (response.statusCode() != 200) {
-            throw new IOException(
-                    method + " " + path + " was answered with " + response.statusCode() + " " + response.body());
-        }
-        return response.body();
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
-        }
     }
 }

@@ -1,30 +1,24 @@
 package dev.handover.examples.bluegreen;
 
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import dev.handover.examples.harness.Clients;
+import dev.handover.examples.harness.LocalHttp;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Clients that place one order after the other. Each client uses one instance, whichever colour is live. */
 final class Load implements AutoCloseable {
     private static final int SHOWN = 5;
 
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(5))
-            .build();
-    private final AtomicBoolean stop = new AtomicBoolean();
-    private final List<Thread> clients = new ArrayList<>();
+    private final LocalHttp http = new LocalHttp(Duration.ofSeconds(20));
+    private final Clients clients;
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
@@ -32,7 +26,7 @@ final class Load implements AutoCloseable {
     private final AtomicLong lastAnswer = new AtomicLong(System.nanoTime());
     private final AtomicLong longestSilenceNanos = new AtomicLong();
     private final long paceNanos;
-    private final Map<String, AtomicLong> byVersion = new java.util.concurrent.ConcurrentHashMap<>();
+    private final Map<String, AtomicLong> byVersion = new ConcurrentHashMap<>();
 
     /** Results of a period: the longest request, and the longest time in which no request was answered. */
     record Noticed(double requestMillis, double silenceMillis) {}
@@ -43,43 +37,27 @@ final class Load implements AutoCloseable {
      */
     Load(int count, List<Instances.Started> instances, int paceMillis) {
         paceNanos = TimeUnit.MILLISECONDS.toNanos(paceMillis);
-        for (int i = 0; i < count; i++) {
-            int client = i;
-            int port = instances.get(i % instances.size()).httpPort();
-            Thread thread = new Thread(() -> order(client, port), "client-" + client);
-            thread.setDaemon(true);
-            clients.add(thread);
-        }
-        clients.forEach(Thread::start);
+        clients = new Clients(count, (client, number) -> {
+            int port = instances.get(client % instances.size()).httpPort();
+            order(port, client + "-" + number);
+        });
     }
 
-    private void order(int client, int port) {
-        for (int number = 0; !stop.get(); number++) {
-            long start = System.nanoTime();
-            try {
-                HttpRequest request = HttpRequest.newBuilder(
-                                URI.create("http://127.0.0.1:" + port + "/orders/" + client + "-" + number))
-                        .timeout(Duration.ofSeconds(20))
-                        .POST(HttpRequest.BodyPublishers.noBody())
-                        .build();
-                HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
-                if (response.statusCode() != 200) {
-                    throw new IllegalStateException(response.statusCode() + " " + response.body());
-                }
-                String version = response.body().substring(response.body().indexOf(' ') + 1);
-                byVersion.computeIfAbsent(version, key -> new AtomicLong()).incrementAndGet();
-                acknowledged.incrementAndGet();
-                long now = System.nanoTime();
-                longestNanos.accumulateAndGet(now - start, Math::max);
-                longestSilenceNanos.accumulateAndGet(now - lastAnswer.getAndSet(now), Math::max);
-                TimeUnit.NANOSECONDS.sleep(paceNanos - (now - start));
-            } catch (InterruptedException e) {
-                return;
-            } catch (Exception e) {
-                failed.incrementAndGet();
-                if (failures.size() < SHOWN) {
-                    failures.add(String.valueOf(e));
-                }
+    private void order(int port, String id) throws InterruptedException {
+        long start = System.nanoTime();
+        try {
+            String answer = http.ask("POST", port, "/orders/" + id);
+            String version = answer.substring(answer.indexOf(' ') + 1);
+            byVersion.computeIfAbsent(version, key -> new AtomicLong()).incrementAndGet();
+            acknowledged.incrementAndGet();
+            long now = System.nanoTime();
+            longestNanos.accumulateAndGet(now - start, Math::max);
+            longestSilenceNanos.accumulateAndGet(now - lastAnswer.getAndSet(now), Math::max);
+            TimeUnit.NANOSECONDS.sleep(paceNanos - (now - start));
+        } catch (IOException e) {
+            failed.incrementAndGet();
+            if (failures.size() < SHOWN) {
+                failures.add(String.valueOf(e));
             }
         }
     }
@@ -110,13 +88,6 @@ final class Load implements AutoCloseable {
     /** Stops the clients. Each one still waits for the answer to its current request. */
     @Override
     public void close() {
-        stop.set(true);
-        try {
-            for (Thread client : clients) {
-                client.join(25_000);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        clients.close();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Tier;
+import dev.handover.examples.harness.Ports;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -58,7 +59,7 @@ class DrillIT {
         String range = Files.readAllLines(Path.of("/proc/sys/net/ipv4/ip_local_port_range")) // at one go, or it is cut
                 .get(0);
         for (int i = 0; i < 100; i++) {
-            assertThat(Instances.freePort()).isLessThan(new Scanner(range).nextInt());
+            assertThat(Ports.next()).isLessThan(new Scanner(range).nextInt());
         }
     }
 

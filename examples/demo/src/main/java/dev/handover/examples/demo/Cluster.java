@@ -3,6 +3,7 @@ package dev.handover.examples.demo;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
+import dev.handover.examples.harness.Ports;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -34,7 +35,9 @@ final class Cluster implements AutoCloseable {
      * @param directory existing directory for data and logs
      */
     Cluster(Path directory, Options options) throws IOException {
-        List<InetSocketAddress> ports = Ports.free(2 * IDS.size() + 1);
+        List<InetSocketAddress> ports = Ports.choose(2 * IDS.size() + 1).stream()
+                .map(port -> new InetSocketAddress(Ports.HOST, port))
+                .toList();
         zooKeeper = options.zooKeeper()
                 ? KvNode.zooKeeper(options.kvServerJar(), directory.resolve("zookeeper"), ports.get(2 * IDS.size()))
                 : null;

@@ -1,5 +1,7 @@
 package dev.handover.examples.demo;
 
+import dev.handover.examples.harness.Jvm;
+import dev.handover.examples.harness.RunningJvm;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -11,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
-import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * any thread may call {@link #close()}.
  */
 final class KvNode implements AutoCloseable {
-    private static final long EXIT_SECONDS = 10;
     /**
      * JVM options of the servers. The heap is small, because after a SIGKILL the kernel frees the memory before it
      * closes the sockets. Only the fast JIT compiler is used, because a restarted JVM shares two cores with all other
@@ -38,8 +38,8 @@ final class KvNode implements AutoCloseable {
     private final String id;
     private final InetSocketAddress resp;
     private final Path directory;
-    private final List<String> command;
-    private volatile @Nullable Process process;
+    private final Jvm jvm;
+    private volatile @Nullable RunningJvm process;
     private volatile boolean closed;
 
     /**
@@ -58,24 +58,25 @@ final class KvNode implements AutoCloseable {
             List<String> moreJvmOptions)
             throws IOException {
         this(id, kvServerJar, directory, resp, moreJvmOptions);
-        command.add(mainClass(kvServerJar));
-        command.addAll(List.of("--id", id, "--group", "demo"));
-        command.addAll(List.of("--data", directory.resolve("data").toString()));
-        command.addAll(List.of("--resp", text(resp), "--peer", text(peer)));
-        command.addAll(store);
+        jvm.arguments(List.of(mainClass(kvServerJar)));
+        jvm.arguments(List.of("--id", id, "--group", "demo"));
+        jvm.arguments(List.of("--data", directory.resolve("data").toString()));
+        jvm.arguments(List.of("--resp", text(resp), "--peer", text(peer)));
+        jvm.arguments(store);
     }
 
     private KvNode(String id, Path kvServerJar, Path directory, InetSocketAddress resp, List<String> moreJvmOptions) {
         this.id = id;
         this.resp = resp;
         this.directory = directory;
-        command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(jvmOptions(System.getProperty("os.name")));
-        moreJvmOptions.forEach(option -> command.add(option.replace("{id}", id)));
-        command.addAll(List.of("-cp", kvServerJar + File.pathSeparator + ownClasses()));
-        command.addAll(List.of(
-                Tether.class.getName(), String.valueOf(ProcessHandle.current().pid())));
+        jvm = new Jvm("node " + id, Tether.class.getName())
+                .options(jvmOptions(System.getProperty("os.name")))
+                .options(moreJvmOptions.stream()
+                        .map(option -> option.replace("{id}", id))
+                        .toList())
+                .classPath(kvServerJar + File.pathSeparator + ownClasses())
+                .arguments(List.of(ProcessHandle.current().pid()))
+                .allOutputTo(log());
     }
 
     /** Returns a process for ZooKeeper's own server, which the same jar contains. */
@@ -90,7 +91,7 @@ final class KvNode implements AutoCloseable {
             settings.store(out, null);
         }
         KvNode server = new KvNode("zookeeper", kvServerJar, directory, address, List.of());
-        server.command.addAll(List.of("org.apache.zookeeper.server.ZooKeeperServerMain", file.toString()));
+        server.jvm.arguments(List.of("org.apache.zookeeper.server.ZooKeeperServerMain", file.toString()));
         return server;
     }
 
@@ -115,12 +116,12 @@ final class KvNode implements AutoCloseable {
     }
 
     boolean isAlive() {
-        Process running = process;
+        RunningJvm running = process;
         return running != null && running.isAlive();
     }
 
     long pid() {
-        Process running = process;
+        RunningJvm running = process;
         return running == null ? -1 : running.pid();
     }
 
@@ -138,36 +139,32 @@ final class KvNode implements AutoCloseable {
             throw new IllegalStateException("node " + id + " is running as process " + pid());
         }
         Files.createDirectories(directory);
-        process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
-                .start();
+        process = jvm.start();
     }
 
     /** Sends SIGKILL and returns immediately. */
     void kill() {
-        Process running = process;
-        if (running == null || !running.isAlive()) {
-            throw new IllegalStateException("node " + id + " is not running");
-        }
-        running.destroyForcibly();
+        running().kill();
     }
 
     /** Sends SIGTERM and returns immediately. */
     void terminate() {
-        Process running = process;
+        running().terminate();
+    }
+
+    private RunningJvm running() {
+        RunningJvm running = process;
         if (running == null || !running.isAlive()) {
             throw new IllegalStateException("node " + id + " is not running");
         }
-        running.toHandle().destroy(); // Process.destroy also closes standard input, at which Tether may halt the JVM
+        return running;
     }
 
     /** Waits until the process has ended. */
     void awaitExit() throws InterruptedException {
-        Process running = process;
-        if (running != null && !running.waitFor(EXIT_SECONDS, TimeUnit.SECONDS)) {
-            throw new IllegalStateException("node " + id + ", process " + pid() + ", is still there " + EXIT_SECONDS
-                    + " s after it was killed");
+        RunningJvm running = process;
+        if (running != null) {
+            running.awaitExit();
         }
     }
 
@@ -175,14 +172,9 @@ final class KvNode implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        Process running = process;
+        RunningJvm running = process;
         if (running != null) {
-            running.destroyForcibly();
-            try {
-                awaitExit();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+            running.close();
         }
     }
 

@@ -94,12 +94,6 @@ class PartsTest {
                 .hasMessageContaining("none");
     }
 
-    @Test
-    void shouldTakeDifferentPortsBelowThoseOfOutgoingConnections() throws Exception {
-        assertThat(Ports.free(6)).doesNotHaveDuplicates().hasSize(6).allSatisfy(address -> assertThat(address.getPort())
-                .isBetween(20_000, 31_999));
-    }
-
     private static Options.Environment here(Path jar, Map<String, String> variables) {
         return new Options.Environment() {
             @Override

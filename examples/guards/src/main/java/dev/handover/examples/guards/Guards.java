@@ -1,7 +1,12 @@
 package dev.handover.examples.guards;
 
+import dev.handover.examples.harness.Jvm;
+import dev.handover.examples.harness.RunningJvm;
 import dev.handover.guard.EndpointStatus;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -15,14 +20,10 @@ public final class Guards {
 
     /** Runs the tour, and then continues until the user ends it. Takes no arguments. */
     public static void main(String[] arguments) throws Exception {
-        List<Child> children = new ArrayList<>();
+        List<RunningJvm> children = new ArrayList<>();
         try {
-            for (String name : List.of("a", "b", "c")) {
-                children.add(new Child(name));
-                System.out.println("instance " + name + ": process "
-                        + children.get(children.size() - 1).pid());
-            }
-            try (Shop shop = new Shop(children.stream().map(Child::address).toList(), 4)) {
+            List<URI> addresses = start(children);
+            try (Shop shop = new Shop(addresses, 4)) {
                 tour(shop, children, System.out);
                 System.out.println("Now kill -STOP, -CONT or -KILL one yourself; Ctrl-C ends it.");
                 while (true) {
@@ -31,12 +32,27 @@ public final class Guards {
                 }
             }
         } finally {
-            children.forEach(Child::close);
+            children.forEach(RunningJvm::close);
         }
     }
 
+    /** Starts three instances, adds their processes to the list, and returns their addresses. */
+    static List<URI> start(List<RunningJvm> children) throws IOException, InterruptedException {
+        List<URI> addresses = new ArrayList<>();
+        for (String name : List.of("a", "b", "c")) {
+            RunningJvm child = Jvm.instance(name, Instance.class)
+                    .arguments(List.of(name))
+                    .answers(line -> line.matches("\\d+")) // its port
+                    .start();
+            children.add(child);
+            addresses.add(URI.create("http://127.0.0.1:" + child.answer(Duration.ofMinutes(1)) + "/stock"));
+            System.out.println("instance " + name + ": process " + child.pid());
+        }
+        return addresses;
+    }
+
     /** Runs the tour, which takes some seconds; see the README. */
-    static void tour(Shop shop, List<Child> children, PrintStream out) throws Exception {
+    static void tour(Shop shop, List<RunningJvm> children, PrintStream out) throws Exception {
         while (shop.calls() < 200) {
             TimeUnit.MILLISECONDS.sleep(20); // until the processes are warm and their latencies known
         }

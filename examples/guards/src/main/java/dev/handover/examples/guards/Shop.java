@@ -1,5 +1,6 @@
 package dev.handover.examples.guards;
 
+import dev.handover.examples.harness.Clients;
 import dev.handover.guard.EndpointGroup;
 import dev.handover.guard.GuardRefusedException;
 import dev.handover.guard.OutlierEjection;
@@ -12,9 +13,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
 
 /** The caller. Its clients continuously request the stock through a group of endpoints. */
 final class Shop implements AutoCloseable {
@@ -32,11 +31,10 @@ final class Shop implements AutoCloseable {
     private final HttpClient http =
             HttpClient.newBuilder().connectTimeout(LIMIT).build();
     private final EndpointGroup<URI> stock;
-    private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicLong calls = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
     private final AtomicLong slow = new AtomicLong();
-    private final List<Thread> clients;
+    private final Clients clients;
 
     Shop(List<URI> addresses, int clientCount) {
         var builder = EndpointGroup.<URI>named("stock")
@@ -48,32 +46,23 @@ final class Shop implements AutoCloseable {
             builder.endpoint(String.valueOf((char) ('a' + i)), addresses.get(i));
         }
         stock = builder.build();
-        clients = IntStream.range(0, clientCount)
-                .mapToObj(i -> new Thread(this::ask, "client-" + i))
-                .toList();
-        clients.forEach(Thread::start);
+        clients = new Clients(clientCount, (client, number) -> ask());
     }
 
     private static HttpRequest request(URI address) {
         return HttpRequest.newBuilder(address).build();
     }
 
-    private void ask() {
-        try {
-            while (!closed.get()) {
-                long begin = System.nanoTime();
-                if (!answered(begin)) {
-                    failures.incrementAndGet();
-                }
-                calls.incrementAndGet();
-                if (System.nanoTime() - begin > LIMIT.toNanos()) {
-                    slow.incrementAndGet();
-                }
-                TimeUnit.MILLISECONDS.sleep(5);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private void ask() throws InterruptedException {
+        long begin = System.nanoTime();
+        if (!answered(begin)) {
+            failures.incrementAndGet();
         }
+        calls.incrementAndGet();
+        if (System.nanoTime() - begin > LIMIT.toNanos()) {
+            slow.incrementAndGet();
+        }
+        TimeUnit.MILLISECONDS.sleep(5);
     }
 
     /** Sends a request. If it is refused, it is sent again after the suggested time, for ten seconds at most. */
@@ -124,14 +113,8 @@ final class Shop implements AutoCloseable {
 
     @Override
     public void close() {
-        closed.set(true);
-        try {
-            for (Thread client : clients) {
-                client.join(15_000);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        try (stock) {
+            clients.close();
         }
-        stock.close();
     }
 }

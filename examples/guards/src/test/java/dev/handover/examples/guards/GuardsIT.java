@@ -2,6 +2,7 @@ package dev.handover.examples.guards;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.examples.harness.RunningJvm;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -15,18 +16,13 @@ import org.junit.jupiter.api.Timeout;
 class GuardsIT {
     @Test
     void shouldNotLetClientsNotice() throws Exception {
-        List<Child> children = new ArrayList<>();
+        List<RunningJvm> children = new ArrayList<>();
         ByteArrayOutputStream text = new ByteArrayOutputStream();
-        try {
-            for (String name : List.of("a", "b", "c")) {
-                children.add(new Child(name));
-            }
-            try (Shop shop = new Shop(children.stream().map(Child::address).toList(), 4);
-                    PrintStream out = new PrintStream(text, true, StandardCharsets.UTF_8)) {
-                Guards.tour(shop, children, out);
-            }
+        try (Shop shop = new Shop(Guards.start(children), 4);
+                PrintStream out = new PrintStream(text, true, StandardCharsets.UTF_8)) {
+            Guards.tour(shop, children, out);
         } finally {
-            children.forEach(Child::close);
+            children.forEach(RunningJvm::close);
         }
         List<String> lines = text.toString(StandardCharsets.UTF_8).lines().toList();
         System.out.println(String.join("\n", lines));

@@ -1,11 +1,10 @@
 package dev.handover.examples.sharded;
 
+import dev.handover.examples.harness.Clients;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -19,33 +18,20 @@ final class Load implements AutoCloseable {
     private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
     private final AtomicLong total = new AtomicLong();
     private final AtomicLong again = new AtomicLong();
-    private final List<Thread> clients = new ArrayList<>();
-    private volatile boolean stopped;
+    private final Clients clients;
 
     Load(Instances instances, int count) {
         this.instances = instances;
-        for (int i = 0; i < count; i++) {
-            int client = i;
-            Thread thread = new Thread(() -> run(client), "client-" + i);
-            thread.setDaemon(true);
-            clients.add(thread);
-            thread.start();
-        }
+        clients = new Clients(count, this::increment);
     }
 
-    private void run(int client) {
-        try {
-            for (int i = 0; !stopped; i++) {
-                String key = "key-" + client + "-" + i % KEYS;
-                long next = acknowledged.getOrDefault(key, 0L) + 1;
-                count(key, next, client + i);
-                acknowledged.put(key, next);
-                total.incrementAndGet();
-                Thread.sleep(5);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    private void increment(int client, int number) throws InterruptedException {
+        String key = "key-" + client + "-" + number % KEYS;
+        long next = acknowledged.getOrDefault(key, 0L) + 1;
+        count(key, next, client + number);
+        acknowledged.put(key, next);
+        total.incrementAndGet();
+        Thread.sleep(5);
     }
 
     private void count(String key, long next, int first) throws InterruptedException {
@@ -88,16 +74,6 @@ final class Load implements AutoCloseable {
     /** Stops the clients after their current requests. */
     @Override
     public void close() {
-        stopped = true;
-        try {
-            for (Thread client : clients) {
-                client.join(TimeUnit.SECONDS.toMillis(30));
-                if (client.isAlive()) {
-                    throw new IllegalStateException(client.getName() + " has no answer for 30 s");
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        clients.close();
     }
 }

@@ -1,17 +1,16 @@
 package dev.handover.examples.sharded;
 
+import dev.handover.examples.harness.FileTrees;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Shares 32 partitions among three instances. While clients count, one instance is killed and started again, and a
@@ -51,7 +50,7 @@ public final class ShardedCounter {
         try (Instances instances = new Instances(List.of("a", "b", "c"), directory, partitions, delayMillis)) {
             return run(instances);
         } finally {
-            delete(directory);
+            FileTrees.delete(directory);
         }
     }
 
@@ -140,13 +139,5 @@ public final class ShardedCounter {
 
     private static long millisSince(long nanos) {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
-        }
     }
 }
