@@ -61,6 +61,22 @@ class StateJarIT {
         assertThat(page).containsPattern("\\| requests with a session, 2 threads \\| " + RATIO + " \\| " + RATIO);
     }
 
+    @Test
+    @Tag(Tier.LONG)
+    void shouldMeasureSixInstancesWithARoundTrip() {
+        String script = Path.of("with-round-trip").toAbsolutePath().toString();
+        String page = Program.of(script, "20000", Program.JAVA, "-jar", BenchmarksJarIT.JAR, "state")
+                .with("--systems table --instances 6 --work get --threads 16".split(" "))
+                .with("--first 0 --warm 0 --rounds 1 --idle 0 --kills 0".split(" "))
+                .in(directory)
+                .limit(Duration.ofMinutes(5))
+                .succeed();
+
+        assertThat(page)
+                .contains("    jmh/with-round-trip 20000 java -jar", "Each of 6 instances")
+                .containsPattern("A round trip takes 2[0-4]\\.\\d\\d ms");
+    }
+
     private String state(String options) {
         return Program.of(Program.JAVA, "-XX:TieredStopAtLevel=1", "-jar", BenchmarksJarIT.JAR, "state")
                 .with("--threads 2 --warm 0 --rounds 1 --slice 200 --idle 1 --kills 1".split(" "))

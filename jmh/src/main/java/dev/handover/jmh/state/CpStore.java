@@ -31,7 +31,7 @@ final class CpStore implements Store {
 
     CpStore(Place place) throws InterruptedException {
         Config config = HazelcastConfigs.onLoopback(place);
-        config.getCPSubsystemConfig().setCPMemberCount(Place.INSTANCES);
+        config.getCPSubsystemConfig().setCPMemberCount(Place.MEMBERS);
         // A periodic transfer of the leadership to a killed member, which is then removed, blocks the group for good.
         config.setProperty("hazelcast.raft.leadership.rebalance.period", Long.toString(TimeUnit.DAYS.toSeconds(1)));
         member = Hazelcast.newHazelcastInstance(config);
@@ -97,7 +97,7 @@ final class CpStore implements Store {
         RaftNode node = raftNode();
         return node != null
                 && node.getLeader() != null
-                && node.getCommittedMembers().size() == Place.INSTANCES;
+                && node.getCommittedMembers().size() == Place.MEMBERS;
     }
 
     /** Returns this member's node of the default group. No public API says who leads a group. */

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The three running instances of one product, and its server if it has one. */
+/** The running instances of one product, and its server if it has one. */
 final class Deployment implements Entrant<Work> {
     private static final long TIMEOUT_SECONDS = 180;
     private static final long POLL_MILLIS = 50;
@@ -37,7 +37,7 @@ final class Deployment implements Entrant<Work> {
     private final StateOptions options;
     private final Report report;
     private final Path directory;
-    private final List<Integer> ports = Ports.choose(Place.PORTS);
+    private final List<Integer> ports;
     private final List<Spawned> instances = new CopyOnWriteArrayList<>();
     private volatile @Nullable Server server;
     private final String version;
@@ -52,6 +52,7 @@ final class Deployment implements Entrant<Work> {
         this.product = product;
         this.options = options;
         this.report = report;
+        ports = Ports.choose(options.instances() + 1);
         directory = Files.createDirectory(parent.resolve(product.name().toLowerCase(Locale.ROOT)));
         try {
             version = startServer();
@@ -65,14 +66,14 @@ final class Deployment implements Entrant<Work> {
     }
 
     private String startServer() throws IOException, InterruptedException {
-        Server started = product.startServer(ports.get(Place.INSTANCES), directory);
+        Server started = product.startServer(ports.get(options.instances()), directory);
         server = started;
         return started == null ? product.hazelcastVersion() : started.awaitReady();
     }
 
     private List<String> startInstances() throws IOException, InterruptedException {
         long begin = System.nanoTime();
-        for (int i = 0; i < Place.INSTANCES; i++) {
+        for (int i = 0; i < options.instances(); i++) {
             instances.add(spawn(i));
         }
         long processorMillis = 0;
@@ -83,7 +84,7 @@ final class Deployment implements Entrant<Work> {
             residentMiB += Long.parseLong(words[1]);
         }
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
-        return Stream.of(millis, processorMillis / Place.INSTANCES, residentMiB / Place.INSTANCES)
+        return Stream.of(millis, processorMillis / options.instances(), residentMiB / options.instances())
                 .map(number -> String.format(Locale.ROOT, "%,d", number))
                 .toList();
     }
@@ -131,7 +132,7 @@ final class Deployment implements Entrant<Work> {
 
     /** Collects the garbage of each instance, and returns the mean of what is left. */
     long liveHeapMiB() throws IOException, InterruptedException {
-        return askAll("heap").stream().mapToLong(Long::parseLong).sum() / Place.INSTANCES;
+        return askAll("heap").stream().mapToLong(Long::parseLong).sum() / options.instances();
     }
 
     List<ProcessStats> instances() {
@@ -168,7 +169,7 @@ final class Deployment implements Entrant<Work> {
         Spawned leader = instances.get(leader());
         Copies before = copies(leader);
         Slice slice = load(work, millis);
-        before.check(copies(leader), Place.INSTANCES);
+        before.check(copies(leader), Place.MEMBERS);
         return slice;
     }
 

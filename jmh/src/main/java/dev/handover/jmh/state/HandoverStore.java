@@ -48,7 +48,7 @@ final class HandoverStore implements Store {
 
     static HaNode.Builder voter(Place place) {
         StringJoiner voters = new StringJoiner(",");
-        for (int i = 0; i < Place.INSTANCES; i++) {
+        for (int i = 0; i < Place.MEMBERS; i++) {
             voters.add("n" + i + "=" + place.address(i));
         }
         return HaNode.builder(NodeId.of("n" + place.self()))
@@ -100,7 +100,7 @@ final class HandoverStore implements Store {
 
     @Override
     public boolean isRedundant() {
-        return copies().areAll(Place.INSTANCES);
+        return copies().areAll(Place.MEMBERS);
     }
 
     private GroupStatus status() {

@@ -23,7 +23,7 @@ final class HazelcastConfigs {
         JoinConfig join = network.getJoin();
         join.getMulticastConfig().setEnabled(false);
         join.getAutoDetectionConfig().setEnabled(false);
-        for (int i = 0; i < Place.INSTANCES; i++) {
+        for (int i = 0; i < place.instances(); i++) {
             join.getTcpIpConfig().setEnabled(true).addMember(place.address(i));
         }
         return config;

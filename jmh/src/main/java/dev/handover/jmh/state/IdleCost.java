@@ -40,8 +40,8 @@ final class IdleCost {
                 deployment.title(),
                 String.format(Locale.ROOT, "%.1f", used.percentOfACore(used.workMillis())),
                 String.format(Locale.ROOT, "%,.0f", (writtenBytes() - writtenBefore) * 1e9 / used.nanos()),
-                Long.toString(residentMiB / Place.INSTANCES),
-                Long.toString(threads / Place.INSTANCES));
+                Long.toString(residentMiB / deployment.instances().size()),
+                Long.toString(threads / deployment.instances().size()));
     }
 
     private long writtenBytes() throws IOException {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Hazelcast's {@code IMap} with its default of one synchronous backup. The local copy is a near cache. */
 final class ImapStore implements Store {
+    private final int instances;
     private final HazelcastInstance member;
     private final IMap<String, String> map;
     private final IMap<String, String> cached;
@@ -18,6 +19,7 @@ final class ImapStore implements Store {
 
     /** Starts the member. Waits for all others, as the first start of Handover does. */
     ImapStore(Place place) throws InterruptedException {
+        instances = place.instances();
         Config config = HazelcastConfigs.onLoopback(place);
         config.getMapConfig("cached").setNearCacheConfig(new NearCacheConfig().setCacheLocalEntries(true));
         member = Hazelcast.newHazelcastInstance(config);
@@ -80,6 +82,6 @@ final class ImapStore implements Store {
     }
 
     private boolean hasAllMembers() {
-        return member.getCluster().getMembers().size() == Place.INSTANCES;
+        return member.getCluster().getMembers().size() == instances;
     }
 }

@@ -35,7 +35,8 @@ final class Instance {
     static List<String> arguments(Product product, Place place, int threads, List<String> settings) {
         List<String> arguments = new ArrayList<>(List.of(
                 product.name(), Integer.toString(place.self()), place.data().toString(), Integer.toString(threads)));
-        place.ports().forEach(port -> arguments.add(port.toString()));
+        arguments.add(
+                String.join(",", place.ports().stream().map(String::valueOf).toList()));
         arguments.addAll(settings);
         return arguments;
     }
@@ -47,11 +48,11 @@ final class Instance {
             Runtime.getRuntime().halt(1); // the threads of the product would keep the process alive
         });
         List<Integer> ports = new ArrayList<>();
-        for (int i = 0; i < Place.PORTS; i++) {
-            ports.add(Integer.valueOf(arguments[4 + i]));
+        for (String port : arguments[4].split(",", -1)) {
+            ports.add(Integer.valueOf(port));
         }
         Place place = new Place(Integer.parseInt(arguments[1]), ports, Path.of(arguments[2]));
-        List<String> settings = List.of(arguments).subList(4 + Place.PORTS, arguments.length);
+        List<String> settings = List.of(arguments).subList(5, arguments.length);
         Store store = Product.valueOf(arguments[0]).open(place, settings);
         GapWriter.putUntilDone(store, "first" + place.self());
         ProcessStats own = ProcessStats.ofThisProcess();

@@ -12,15 +12,19 @@ import java.util.List;
  * @param data the directory of this instance
  */
 record Place(int self, List<Integer> ports, Path data) {
-    static final int INSTANCES = 3;
-    static final int PORTS = INSTANCES + 1;
+    /** The instances that vote, or are in sync. Further ones only call these, or stand by. */
+    static final int MEMBERS = 3;
+
+    int instances() {
+        return ports.size() - 1;
+    }
 
     int port() {
         return ports.get(self);
     }
 
     int serverPort() {
-        return ports.get(INSTANCES);
+        return ports.get(instances());
     }
 
     String address(int instance) {

@@ -16,7 +16,7 @@ enum Product {
     DISPOSABLE(
             "disposable",
             "Handover",
-            "disposable instances on PostgreSQL, and the defaults. A write is in the memory of all three before its"
+            "disposable instances on PostgreSQL, and the defaults. A write is in the memory of three before its"
                     + " answer, and in the database about a second later"),
     DISKS("disks", "Handover with disks", "three voters. A write is synced on two disks before its answer"),
     LEASES("leases", "Handover with disks and leases", "the same with `readLeases` of 500 ms and `followerReadLeases`"),

@@ -21,7 +21,8 @@ public final class StateBenchmark {
     /** The command of the jar. */
     public static final String COMMAND = "state";
 
-    private static final long BEFORE_IDLE_MILLIS = 2000;
+    /** Long enough for read leases to lapse. A shorter measurement also waits less. */
+    private static final int BEFORE_IDLE_SECONDS = 8;
 
     private final StateOptions options;
     private final Report report;
@@ -100,7 +101,7 @@ public final class StateBenchmark {
                 .toList()));
         report.table(
                 "Start",
-                "Three JVMs start together, once, without data. Each is measured when its first put returns.",
+                "The JVMs start together, once, without data. Each is measured when its first put returns.",
                 List.of("system", "ms until all have put", "CPU ms of an instance", "MiB of an instance"),
                 rows);
     }
@@ -122,7 +123,8 @@ public final class StateBenchmark {
     }
 
     private void measureIdleCost() throws InterruptedException {
-        Thread.sleep(BEFORE_IDLE_MILLIS);
+        int waitSeconds = Math.min(BEFORE_IDLE_SECONDS, options.idleSeconds());
+        TimeUnit.SECONDS.sleep(waitSeconds);
         Map<Deployment, IdleCost> costs = new HashMap<>();
         turns.forEach(deployment -> costs.put(deployment, new IdleCost(deployment)));
         TimeUnit.SECONDS.sleep(options.idleSeconds());
@@ -134,13 +136,18 @@ public final class StateBenchmark {
                         Objects.requireNonNull(ended.get(deployment)).stream(),
                         Stream.of(Long.toString(deployment.liveHeapMiB())))
                 .toList()));
-        report.table("Idle", "For " + options.idleSeconds() + " s, after the load.", IdleCost.COLUMNS, rows);
+        report.table(
+                "Idle",
+                "For " + options.idleSeconds() + " s, from " + waitSeconds + " s after the load.",
+                IdleCost.COLUMNS,
+                rows);
     }
 
     private void reportSettings() throws InterruptedException {
         List<String> lines = new ArrayList<>();
-        lines.add("Each of three instances has the given number of threads, which make one blocking call after the"
-                + " other. `put` and `get` choose among " + Workload.KEYS.size() + " keys with values of "
+        lines.add("Each of " + options.instances() + " instances has the given number of threads, which make one"
+                + " blocking call after the other."
+                + " `put` and `get` choose among " + Workload.KEYS.size() + " keys with values of "
                 + Workload.VALUE.length() + " bytes. `get` is the strongest read that a system has.");
         lines.add("All instances: `" + String.join(" ", options.jvm()) + "`.");
         turns.forEach(deployment -> lines.add(deployment.description()));

@@ -15,6 +15,7 @@ record StateOptions(
         List<Product> products,
         List<Work> rows,
         Schedule schedule,
+        int instances,
         int kills,
         int residentMiB,
         int idleSeconds,
@@ -25,19 +26,20 @@ record StateOptions(
     static final String USAGE =
             """
             Usage: java -jar benchmarks.jar state [OPTION...]
-            Compares SharedState with Hazelcast, Redis and a table. Three instances of each system make blocking calls,
+            Compares SharedState with Hazelcast, Redis and a table. The instances of each system make blocking calls,
             and the systems take turns. The tables go to standard output, and each slice to standard error.
 
               --systems a,b    of disposable, disks, cp, imap, redis-memory, table        (these)
                                and leases, redis
               --work a,b       of put, counter, get, mixed, compute, lock, lock-own       (these)
                                and get-local, compute-own
+              --instances n    of each system; more only with disposable, imap or servers (3)
               --threads n,m    in each instance                                           (1,16)
               --first n        seconds that are measured right after the start            (10)
               --warm n         seconds of warm-up for each system, spread over the rows   (40)
               --rounds n       slices of each system in each row                          (3)
               --slice n        milliseconds of a slice                                    (1000)
-              --idle n         seconds in which the cost of idle systems is measured      (5)
+              --idle n         seconds in which the cost of idle systems is measured      (20)
               --kills n        times that the leader of each system is killed             (3)
               --resident n     MiB to which a leader is grown before it is killed         (400)
               --jvm s          further JVM options of all instances, separated by spaces
@@ -65,14 +67,20 @@ record StateOptions(
                         .flatMap(workload -> threads.stream().map(count -> new Work(workload, count)))
                         .toList(),
                 Schedule.parse(line, 40, 3),
+                line.number("--instances", Place.MEMBERS, Place.MEMBERS, 16),
                 line.number("--kills", 3, 0, 1000),
                 line.number("--resident", 400, 0, 1 << 20),
-                line.number("--idle", 5, 0, 3600),
+                line.number("--idle", 20, 0, 3600),
                 line.number("--first", 10, 0, 120),
                 Stream.concat(JVM.stream(), line.words("--jvm", "").stream()).toList(),
                 line.pairs("--setting"),
                 Path.of(line.text("--directory", "target/state")));
         line.checkAllTaken();
+        if (options.instances > Place.MEMBERS
+                && Stream.of(Product.DISKS, Product.LEASES, Product.CP).anyMatch(options.products::contains)) {
+            throw new IllegalArgumentException("--instances " + options.instances
+                    + " does not work with disks, leases or cp, which have three members; leave them out of --systems");
+        }
         BuilderSettings.apply(options.settings, HaNode.builder(NodeId.of("any"))); // only checks them
         return options;
     }

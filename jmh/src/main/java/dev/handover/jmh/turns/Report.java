@@ -31,8 +31,9 @@ public final class Report {
         String typed = arguments.stream()
                 .map(word -> word.isEmpty() || word.contains(" ") ? " '" + word + "'" : " " + word)
                 .collect(Collectors.joining());
-        return new Report("# " + title + "\n\n    java -jar jmh/target/benchmarks.jar " + command + typed + "\n\n"
-                + Machine.describe(directory) + "\n\n" + schedule.text()
+        return new Report("# " + title + "\n\n    " + RoundTrip.prefix() + "java -jar jmh/target/benchmarks.jar "
+                + command + typed + "\n\n"
+                + Machine.describe(directory) + " " + RoundTrip.describe() + "\n\n" + schedule.text()
                 + " A figure is the median of the rounds, with their range in brackets. A ratio is computed from the"
                 + " slices of each round. *CPU* is the processor time of all processes of a system, without the JIT"
                 + " compilers. *JIT* and *waiting systems* show what else ran during the slices.\n");

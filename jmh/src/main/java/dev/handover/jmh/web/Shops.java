@@ -23,10 +23,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Three running instances of the shop, their server, and their customers. */
+/** The running instances of the shop, their server, and their customers. */
 final class Shops implements Entrant<Shops.Load> {
-    static final int INSTANCES = 3;
-
     private static final Pattern STARTED = Pattern.compile("Started Shop in (\\S+)");
     /** Unmeasured load at the beginning of a slice. */
     private static final long RAMP_MILLIS = 100;
@@ -43,14 +41,15 @@ final class Shops implements Entrant<Shops.Load> {
     private final Path directory;
     private final Server server;
     private final String version;
-    private final List<Integer> ports = Ports.choose(INSTANCES);
+    private final List<Integer> ports;
     private final List<Process> instances = new CopyOnWriteArrayList<>();
     private final List<Customer> customers = new CopyOnWriteArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     /** @param java the command that starts an instance */
-    Shops(SessionStore store, List<String> java, Path parent) throws IOException, InterruptedException {
+    Shops(SessionStore store, int count, List<String> java, Path parent) throws IOException, InterruptedException {
         this.store = store;
+        ports = Ports.choose(count);
         directory = Files.createDirectory(parent.resolve(store.profile()));
         int serverPort = Ports.choose(1).get(0);
         server = store.startServer(serverPort, directory);
@@ -65,7 +64,7 @@ final class Shops implements Entrant<Shops.Load> {
                         .redirectOutput(log(port).toFile())
                         .start());
             }
-            for (int i = 0; i < INSTANCES; i++) {
+            for (int i = 0; i < ports.size(); i++) {
                 ServerLog.await(instances.get(i), log(ports.get(i)), STARTED);
             }
         } catch (IOException | InterruptedException | RuntimeException e) {
@@ -102,7 +101,7 @@ final class Shops implements Entrant<Shops.Load> {
 
     @Override
     public Slice run(Load load, int millis) throws IOException, InterruptedException {
-        int count = load.threads() * INSTANCES;
+        int count = load.threads() * ports.size();
         while (customers.size() < count) {
             customers.add(new Customer(ports, customers.size()));
         }

@@ -22,10 +22,11 @@ public final class WebBenchmark {
     private static final String USAGE =
             """
             Usage: java -jar benchmarks.jar web [OPTION...]
-            Runs three instances of one Spring Boot application with each store of sessions. Users who are logged in
+            Runs instances of one Spring Boot application with each store of sessions. Users who are logged in
             make requests, and the systems take turns. The tables go to standard output.
 
               --systems a,b    of handover, redis, jdbc                                   (all)
+              --instances n    of each system                                             (3)
               --threads n,m    concurrent requests for each instance                      (1,16)
               --warm n         seconds of warm-up for each system, spread over the rows   (100)
               --rounds n       slices of each system in each row                          (7)
@@ -54,6 +55,7 @@ public final class WebBenchmark {
         List<Shops.Load> rows = line.numbers("--threads", "1,16", 1, 16).stream()
                 .map(Shops.Load::new)
                 .toList();
+        int instances = line.number("--instances", 3, 1, 16);
         Schedule schedule = Schedule.parse(line, 100, 7);
         List<String> jvm = new ArrayList<>(List.of("-Xmx512m", ProcessStats.KEEP_COMPILER_THREADS));
         jvm.addAll(line.words("--jvm", ""));
@@ -65,11 +67,12 @@ public final class WebBenchmark {
         Report report = Report.begin("HTTP sessions in Spring Boot", COMMAND, arguments, schedule, directory);
         try (Turns<Shops.Load, Shops> turns = new Turns<>(report)) {
             for (SessionStore store : stores) {
-                turns.enter(store.title(), () -> new Shops(store, java, directory));
+                turns.enter(store.title(), () -> new Shops(store, instances, java, directory));
             }
             report(report, turns.measure(rows, schedule), stores);
             List<String> settings = new ArrayList<>();
-            settings.add("Three instances of `jmh/shop`, with Spring Security's login. Each user sends each request to"
+            settings.add(instances + " instances of `jmh/shop`, with Spring Security's login."
+                    + " Each user sends each request to"
                     + " the next instance. Every request reads the session, and one of " + Customer.WRITE_EVERY
                     + " changes it. Every answer is checked. The users run on the same cores, and *CPU* leaves them"
                     + " out.");
