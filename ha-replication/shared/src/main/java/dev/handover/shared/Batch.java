@@ -27,10 +27,10 @@ record Batch(List<Check> checks, List<Change> changes) {
     /** As a time to live: the entry keeps its end. A new entry has none. */
     static final long KEPT = -1;
 
-    private static final int PUT = 1;
-    private static final int REMOVE = 2;
-    private static final int ADD = 3;
-    private static final int CLEAR = 4;
+    static final int PUT = 1;
+    static final int REMOVE = 2;
+    static final int ADD = 3;
+    static final int CLEAR = 4;
 
     /**
      * A condition on one entry. An entry whose time to live has ended is absent.

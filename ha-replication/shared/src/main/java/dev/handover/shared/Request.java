@@ -1,7 +1,6 @@
 package dev.handover.shared;
 
 import dev.handover.CommandRejectedException;
-import dev.handover.replication.internal.OwnCopy;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.List;
@@ -44,11 +43,6 @@ sealed interface Request {
                 out.write(value);
             }
         }
-
-        @Override
-        public int changedKey() {
-            return CommandKeys.of(map, key);
-        }
     }
 
     /** Adds to a counter. */
@@ -61,11 +55,6 @@ sealed interface Request {
             out.writeUTF(counter);
             out.writeLong(delta);
         }
-
-        @Override
-        public int changedKey() {
-            return CommandKeys.ofCounter(counter);
-        }
     }
 
     /** Sets a counter. */
@@ -77,11 +66,6 @@ sealed interface Request {
             out.writeByte(KIND);
             out.writeUTF(counter);
             out.writeLong(value);
-        }
-
-        @Override
-        public int changedKey() {
-            return CommandKeys.ofCounter(counter);
         }
     }
 
@@ -104,11 +88,6 @@ sealed interface Request {
             out.writeLong(request);
             out.writeBoolean(queued);
         }
-
-        @Override
-        public int changedKey() {
-            return OwnCopy.NO_KEY;
-        }
     }
 
     /** Releases a lock, or withdraws the request for it. */
@@ -122,11 +101,6 @@ sealed interface Request {
             RequestCodec.write(out, process);
             out.writeLong(request);
         }
-
-        @Override
-        public int changedKey() {
-            return OwnCopy.NO_KEY;
-        }
     }
 
     /** Says that a process with locks still runs. */
@@ -137,11 +111,6 @@ sealed interface Request {
         public void writeTo(DataOutputStream out) throws IOException {
             out.writeByte(KIND);
             RequestCodec.write(out, process);
-        }
-
-        @Override
-        public int changedKey() {
-            return OwnCopy.NO_KEY;
         }
     }
 
@@ -158,11 +127,6 @@ sealed interface Request {
             out.writeByte(KIND);
             RequestCodec.write(out, process);
             out.writeLong(seen);
-        }
-
-        @Override
-        public int changedKey() {
-            return OwnCopy.NO_KEY;
         }
     }
 
@@ -186,11 +150,6 @@ sealed interface Request {
             out.writeUTF(node);
             out.writeLong(bytes);
         }
-
-        @Override
-        public int changedKey() {
-            return OwnCopy.NO_KEY;
-        }
     }
 
     /** Removes those of these entries whose time to live has ended. */
@@ -205,11 +164,6 @@ sealed interface Request {
                 out.writeUTF(key.map());
                 out.writeUTF(key.key());
             }
-        }
-
-        @Override
-        public int changedKey() {
-            return OwnCopy.ALL_KEYS;
         }
     }
 
@@ -236,11 +190,6 @@ sealed interface Request {
                 out.writeLong(used.count());
             }
         }
-
-        @Override
-        public int changedKey() {
-            return OwnCopy.NO_KEY;
-        }
     }
 
     /**
@@ -262,11 +211,6 @@ sealed interface Request {
         }
 
         @Override
-        public int changedKey() {
-            return OwnCopy.NO_KEY;
-        }
-
-        @Override
         public boolean needsLevel() {
             return true;
         }
@@ -280,11 +224,6 @@ sealed interface Request {
         public void writeTo(DataOutputStream out) throws IOException {
             out.writeByte(KIND);
             batch.writeTo(out);
-        }
-
-        @Override
-        public int changedKey() {
-            return OwnCopy.ALL_KEYS;
         }
 
         @Override
@@ -313,11 +252,6 @@ sealed interface Request {
         }
 
         @Override
-        public int changedKey() {
-            return change.changedKey();
-        }
-
-        @Override
         public boolean needsLevel() {
             return true;
         }
@@ -338,11 +272,6 @@ sealed interface Request {
         }
 
         @Override
-        public int changedKey() {
-            return OwnCopy.NO_KEY;
-        }
-
-        @Override
         public boolean needsLevel() {
             return true;
         }
@@ -350,12 +279,6 @@ sealed interface Request {
 
     /** Writes the kind and the fields. */
     void writeTo(DataOutputStream out) throws IOException;
-
-    /**
-     * Returns what a read by a lease must wait for, as {@link OwnCopy.Keys#keyOf} defines it. Claiming too little gives
-     * stale reads, so there is no default.
-     */
-    int changedKey();
 
     /** Returns whether earlier releases cannot read this request, so that it needs a feature level. */
     default boolean needsLevel() {

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -315,8 +316,8 @@ final class SharedMachine implements StateMachine, HostedStateMachine, OwnCopy.K
     // ---- commands
 
     @Override
-    public int keyOf(byte[] command, int offset, int length) {
-        return CommandKeys.ofCommand(command, offset, length);
+    public void keysOf(byte[] command, int offset, int length, IntConsumer changed) {
+        CommandKeys.ofCommand(command, offset, length, changed);
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.handover.replication.internal.OwnCopy;
 import dev.handover.replication.protocol.Effect;
 import dev.handover.replication.protocol.LogEntry;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.IntConsumer;
 
 /**
  * The index of the last entry in this replica's log that may change a key, whether it is committed or not. Keys share
@@ -13,6 +14,7 @@ final class LastChanges {
     private static final int SLOTS = 1 << 12;
 
     private final OwnCopy.Keys keys;
+    private final IntConsumer changed = this::changedByLast;
     private final AtomicLongArray byKey = new AtomicLongArray(SLOTS);
 
     /** The last entry that may change every key. */
@@ -53,12 +55,15 @@ final class LastChanges {
     private void appended(LogEntry entry) {
         last = entry.index();
         if (entry.kind() == LogEntry.Kind.COMMAND) {
-            int key = keys.keyOf(entry.payloadArray(), entry.payloadOffset(), entry.payloadLength());
-            if (key >= 0) {
-                byKey.set(slot(key), entry.index());
-            } else if (key != OwnCopy.NO_KEY) {
-                ofAllKeys = entry.index();
-            }
+            keys.keysOf(entry.payloadArray(), entry.payloadOffset(), entry.payloadLength(), changed);
+        }
+    }
+
+    private void changedByLast(int key) {
+        if (key >= 0) {
+            byKey.set(slot(key), last);
+        } else {
+            ofAllKeys = last;
         }
     }
 

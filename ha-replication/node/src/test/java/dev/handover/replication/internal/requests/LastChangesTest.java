@@ -11,7 +11,15 @@ import org.junit.jupiter.api.Test;
 
 /** The index that a read of one key has to wait for. */
 class LastChangesTest {
-    private final LastChanges changes = new LastChanges((command, offset, length) -> command[offset], 3);
+    private static final int NO_KEY = -2;
+
+    private final LastChanges changes = new LastChanges(
+            (command, offset, length, changed) -> {
+                if (command[offset] != NO_KEY) {
+                    changed.accept(command[offset]);
+                }
+            },
+            3);
 
     private void append(long index, int key) {
         LogEntry entry = new LogEntry(index, 1, 1, LogEntry.Kind.COMMAND, 0, 0, 0, new byte[] {(byte) key});
@@ -26,7 +34,7 @@ class LastChangesTest {
     void shouldCountTheLogOfTheStartAndThenTheEntriesOfTheKey() {
         assertThat(indexes()).containsExactly(3L, 3L, 3L);
         append(4, 1);
-        append(5, OwnCopy.NO_KEY);
+        append(5, NO_KEY);
         assertThat(indexes()).containsExactly(4L, 3L, 5L);
         append(6, OwnCopy.ALL_KEYS);
         assertThat(indexes()).containsExactly(6L, 6L, 6L);
