@@ -72,6 +72,12 @@ final class AdapterAccess extends SharedAccess {
     }
 
     @Override
+    public SharedTransaction readingOwnCopy(SharedTransaction transaction) {
+        transaction.readOwnCopy();
+        return transaction;
+    }
+
+    @Override
     public Runnable follow(SharedMap<String, ?> map, Changes changes) {
         AtomicReference<Trie<Entry>> seen = new AtomicReference<>(Trie.empty());
         return () -> {

@@ -249,6 +249,12 @@ public final class SharedTransaction {
         return writes.isEmpty() && additions.isEmpty();
     }
 
+    /** Lets {@link #get} read this instance's copy as it is now. If that is old, the commit fails. */
+    void readOwnCopy() {
+        calls.opened();
+        snapshot = machine.doubtsTime() ? null : local();
+    }
+
     /** Returns the state of this instance's copy. */
     Reading local() {
         return new Reading(machine.content(), calls.log().timeMillis());

@@ -8,6 +8,7 @@ import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
 import dev.handover.shared.SharedTransaction;
 import dev.handover.shared.internal.adapters.SessionKeys;
+import dev.handover.shared.internal.adapters.SharedAccess;
 import dev.handover.spring.session.SessionClock.Access;
 import java.time.Duration;
 import java.util.Comparator;
@@ -89,7 +90,7 @@ final class SessionStore {
 
     /** Stores the change, and returns true; or returns false, because the session was deleted or has expired. */
     boolean save(SessionChange change) {
-        return write(transaction -> {
+        return write(true, transaction -> {
             StoredSession present =
                     transaction.get(sessions, SessionKeys.of(change.own().id()));
             if (present == null && change.changesId()) { // otherwise an earlier attempt has changed it
@@ -105,7 +106,7 @@ final class SessionStore {
 
     /** Stores the access, unless the session has ended, or another instance has stored one of about the same time. */
     void touch(String id, Access access) {
-        write(transaction -> {
+        write(false, transaction -> {
             StoredSession present = transaction.get(sessions, SessionKeys.of(id));
             return present == null || !clock.isDue(access, present)
                     ? Outcome.DONE
@@ -120,7 +121,7 @@ final class SessionStore {
     @Nullable
     StoredSession delete(String id) {
         AtomicReference<@Nullable StoredSession> last = new AtomicReference<>();
-        write(transaction -> {
+        write(false, transaction -> {
             StoredSession present = transaction.get(sessions, SessionKeys.of(id));
             if (present == null) {
                 return Outcome.DONE;
@@ -167,14 +168,22 @@ final class SessionStore {
                 + ". Keep less in the session, or raise " + setting + " on all instances";
     }
 
-    /** Repeats the attempt after conflicts, and while the outcome of an earlier one is unknown. */
-    private boolean write(Function<SharedTransaction, Outcome> attempt) {
+    /**
+     * Repeats the attempt after conflicts, and while the outcome of an earlier one is unknown.
+     *
+     * @param alwaysCommits whether an attempt is only done by a commit. The first one then saves a round trip by
+     *     reading this instance's copy, which the request has usually just confirmed
+     */
+    private boolean write(boolean alwaysCommits, Function<SharedTransaction, Outcome> attempt) {
         long begunNanos = environment.nanoTime();
         HandoverException unknown = null;
         for (int attempts = 1; ; attempts++) {
             try {
-                Outcome outcome = attempt.apply(shared.transaction());
-                if (outcome != Outcome.CONFLICT) {
+                boolean isOptimistic = alwaysCommits && attempts == 1;
+                SharedTransaction transaction = shared.transaction();
+                Outcome outcome =
+                        attempt.apply(isOptimistic ? SharedAccess.of(shared).readingOwnCopy(transaction) : transaction);
+                if (outcome == Outcome.DONE || (outcome == Outcome.NO_SESSION && !isOptimistic)) {
                     return outcome == Outcome.DONE;
                 }
             } catch (HandoverException e) {

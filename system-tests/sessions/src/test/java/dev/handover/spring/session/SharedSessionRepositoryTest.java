@@ -124,6 +124,22 @@ class SharedSessionRepositoryTest {
     }
 
     @Test
+    void shouldSaveOnACopyThatLacksTheSessionOrItsLastChange() {
+        for (int round = 0; round < 50; round++) {
+            String id = a.create(NOTHING);
+            Session first = a.begin(id);
+            Session second = a.begin(id);
+            first.setAttribute("first", round);
+            second.setAttribute("second", round);
+
+            b.sessions.save(first);
+            c.sessions.save(second);
+
+            assertThat(a.sessions.findById(id).getAttributeNames()).containsExactlyInAnyOrder("first", "second");
+        }
+    }
+
+    @Test
     void shouldKeepWhatConcurrentRequestsHaveChanged() {
         String id = a.create(session -> List.of("kept", "removed", "read").forEach(n -> session.setAttribute(n, 0)));
         Session one = b.begin(id);

@@ -4,6 +4,7 @@ import dev.handover.Registration;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
+import dev.handover.shared.SharedTransaction;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -50,6 +51,9 @@ public abstract class SharedAccess {
 
     /** Returns the value in this instance's copy, however old that is. */
     public abstract <V> @Nullable V peek(SharedMap<String, V> map, String key);
+
+    /** Lets a new transaction read without asking the leader. Only a successful commit confirms what it has read. */
+    public abstract SharedTransaction readingOwnCopy(SharedTransaction transaction);
 
     /** Gets the entries that have changed. */
     public interface Changes {
