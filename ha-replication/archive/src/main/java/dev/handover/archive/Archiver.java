@@ -45,7 +45,7 @@ public final class Archiver implements AutoCloseable {
      */
     private static final long QUIET_TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final Duration THREAD_IDLE = Duration.ofSeconds(10);
     private static final int UPLOADERS = 4;
     private static final long CLOSING_NANOS = TimeUnit.SECONDS.toNanos(2);

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class WriteWindow {
     private static final long LEAST_BYTES = 1 << 20;
     private static final long MOST_BYTES = 8 << 20;
-    /** A backlog of this size is uploaded before the archive's interval has passed. */
-    private static final long URGENT_BYTES = 256 << 10;
+    /** This part of the window is uploaded before the archive's interval has passed. Smaller uploads cost speed. */
+    private static final int URGENT_PART = 4;
     /** A smaller backlog is not late for lack of bandwidth, so slower writes would not help. */
     private static final long SMALL_BYTES = 64 << 10;
 
@@ -83,7 +83,7 @@ final class WriteWindow {
         }
         last.lastIndex = entries.get(entries.size() - 1).index();
         last.backlogBytes = backlogBytes;
-        if (backlogBytes >= URGENT_BYTES) {
+        if (backlogBytes >= windowBytes / URGENT_PART) {
             urge();
         }
     }
@@ -151,7 +151,7 @@ final class WriteWindow {
     /** Returns why commands may have waited in vain; empty if the archive keeps up. */
     String backlog() {
         releaseArchived(replica.nowNanos());
-        if (backlogBytes < URGENT_BYTES && !isLate() || progress.isStoreAway()) {
+        if (backlogBytes < LEAST_BYTES / URGENT_PART && !isLate() || progress.isStoreAway()) {
             return "";
         }
         return "the database takes changes more slowly than they are written, and its archive " + location + " lacks "
