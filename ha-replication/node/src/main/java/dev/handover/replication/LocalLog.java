@@ -97,7 +97,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
         return submit(command, session, false);
     }
 
-    /** @param blocks whether the calling thread only waits for the future */
+    /** @param blocks whether the calling thread only waits for the future, and gives the array away */
     CompletableFuture<byte[]> submit(byte[] command, CallerSession session, boolean blocks) {
         EventLoopPort port = session.port;
         Submission.Future future = new Submission.Future(port == null ? node.applier() : port);
@@ -105,7 +105,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
                 check == null ? enter(command.length) : enterChecked(ByteBuffer.wrap(command), check);
         if (refusal == null) {
             Submission submission = newSubmission(session, future);
-            submission.payload(Copies.of(command));
+            submission.payload(blocks ? command : Copies.of(command));
             submission.blocks = blocks;
             refusal = post(submission);
         }

@@ -36,7 +36,7 @@ final class DisposableMutations {
                             "d5-closed-before-archived",
                             Scaling.class,
                             "GroupClosing",
-                            "completeArchive(last, index, deadline);",
+                            "completeArchive(last, committed, deadline);",
                             "true;")
                     .and("ArchiveExtension", "archiver.finish(", "if (false) archiver.finish("),
             NodeMutation.of(

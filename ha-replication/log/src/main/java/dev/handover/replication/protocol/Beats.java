@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * changed.
  *
  * <p>A group that rests here, and for which the other node does not vouch, is woken after four heartbeats. If nothing
- * arrives from a node for the failure timeout, all groups that rest with it are woken. A woken group monitors its
- * replicas itself, as if it had not rested.
+ * arrives from a node for almost half of the failure timeout, all groups that rest with it are woken. A woken group
+ * monitors its replicas itself, as if it had not rested. So a follower still has time to find out that it is the one
+ * that is cut off (R23).
  *
  * <p>This class does no I/O: time and messages are passed to it. Not thread-safe.
  */
@@ -86,6 +87,7 @@ public final class Beats {
 
     private final long heartbeatNanos;
     private final long failureTimeoutNanos;
+    private final long silenceNanos;
     private final Map<GroupId, Resting> resting = new TreeMap<>();
     private final Map<NodeId, Peer> peers = new TreeMap<>();
 
@@ -93,6 +95,8 @@ public final class Beats {
     public Beats(long heartbeatNanos, long failureTimeoutNanos) {
         this.heartbeatNanos = heartbeatNanos;
         this.failureTimeoutNanos = failureTimeoutNanos;
+        long leastNanos = Math.min(failureTimeoutNanos, TIMEOUT_BEATS * heartbeatNanos);
+        silenceNanos = Math.max(leastNanos, failureTimeoutNanos / 2 - heartbeatNanos);
     }
 
     /**
@@ -267,7 +271,7 @@ public final class Beats {
         for (Map.Entry<NodeId, Peer> one : peers.entrySet()) {
             NodeId node = one.getKey();
             Peer peer = one.getValue();
-            if (now - peer.heardNanos > failureTimeoutNanos) { // no lambdas, because a failover follows
+            if (now - peer.heardNanos > silenceNanos) { // no lambdas, because a failover follows
                 for (GroupId group : peer.led.values()) {
                     wakes.add(new Wake(group, node, peer.heardNanos));
                 }

@@ -193,7 +193,7 @@ final class ConfigurationChanges {
         group.followers.values().forEach(this::count);
         // R8: everything that is committed, also by earlier leaders. The commit index is read only now, because
         // counting fewer learners may just have advanced it.
-        long mustHold = Math.max(state.commitIndex, quorum.barrierIndex());
+        long mustHold = Math.max(quorum.highestCommit(), quorum.barrierIndex());
         List<ReplicaId> ready = new ArrayList<>();
         for (FollowerProgress learner : group.followers.values()) {
             // R8: a new member holds the barrier and all that is committed

@@ -186,6 +186,12 @@ public sealed interface Event {
     /** A caller on that node waits for its own replica. A leader holds nothing back for it (R29). */
     record AwaitedOn(NodeId node) implements Hint {}
 
+    /** Has a leader let followers commit what it holds durably (R33). Where it may not, this is {@link AwaitedOn}. */
+    record AcknowledgeTo(List<NodeId> nodes) implements Hint {}
+
+    /** A caller has read under {@link ReplicaStatus#lease}, so leases should still be renewed (R21). */
+    record LeaseUsed() implements Hint {}
+
     /** Bytes of entries that may stay in memory without being needed; at first {@link ProtocolOptions#tailBytes()}. */
     record MemoryLimit(long bytes) implements Hint {}
 

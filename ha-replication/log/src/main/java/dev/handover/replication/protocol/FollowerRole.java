@@ -1,5 +1,6 @@
 package dev.handover.replication.protocol;
 
+import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.replication.protocol.internal.state.InvariantViolation;
@@ -17,6 +18,8 @@ final class FollowerRole {
     private static final UUID NO_LINEAGE = new UUID(0, 0);
 
     private final ReplicaState state;
+    private final ConfigurationAgent agent;
+    private final DirectCommit direct;
     /** The replica that has sent messages as leader of the adopted epoch; null before the first. */
     private @Nullable ReplicaId leader;
     /** R26: the replica that has asked for a promise as leader of the adopted epoch; null if none has. */
@@ -59,8 +62,10 @@ final class FollowerRole {
     /** R29: the last time at which this log had everything that the leader had committed. */
     private long upToDateNanos = Long.MIN_VALUE / 2;
 
-    FollowerRole(ReplicaState state) {
+    FollowerRole(ReplicaState state, ConfigurationAgent agent) {
         this.state = state;
+        this.agent = agent;
+        direct = new DirectCommit(state);
         nextRequestId = state.ids.get().getMostSignificantBits()
                 >>> 1; // answers to an earlier process of this node match no request
         lastHeardNanos = state.now;
@@ -226,6 +231,7 @@ final class FollowerRole {
         boolean idle = !suspected
                 && !acknowledgementDue
                 && reads.isEmpty()
+                && !state.leases.areInDemand()
                 && !state.disk.lacksRoom()
                 && state.applier.isIdle();
         if (idle && quiescence.mayFollow(question, from, leader, matched)) {
@@ -341,6 +347,23 @@ final class FollowerRole {
             acknowledge();
             // the answer to the next message, or the next tick, acknowledges the rest
             acknowledgementDue = !state.epochIsDurable();
+        }
+        commitDirectly();
+    }
+
+    /** R33: the leader or another follower has acknowledged entries to this one. */
+    void acknowledgedBy(ReplicaId from, Message.Ack ack) {
+        Configuration known = agent.configuration();
+        if (known != null) {
+            direct.received(known, from, ack);
+            commitDirectly();
+        }
+    }
+
+    private void commitDirectly() {
+        Configuration known = agent.configuration();
+        if (known != null) {
+            direct.advance(known, Math.min(matched, state.log.durableIndex()));
         }
     }
 

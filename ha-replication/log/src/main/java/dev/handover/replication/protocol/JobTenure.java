@@ -31,7 +31,14 @@ final class JobTenure {
         return lengthNanos / 5 * 4;
     }
 
-    void tick() {
+    /** R21: returns whether the rare ticks of a resting leader renew the pledges often enough. */
+    boolean mayRest() {
+        long patience = state.pledges.patienceNanos();
+        return patience == 0 || patience / 10 >= ReplicaStatus.RENEWAL_BEATS * state.options.heartbeatNanos();
+    }
+
+    /** @param rests whether ticks are rare, so that none may be left out */
+    void tick(boolean rests) {
         long patience = state.pledges.patienceNanos();
         if (patience == 0) {
             return;
@@ -39,14 +46,15 @@ final class JobTenure {
         if (quorum.isServing() && quorum.confirms(0, null)) { // R25, D1: the store allows reads
             limitNanos = state.now + usable(patience);
         }
-        if (state.now >= nextRequestNanos) {
+        if (state.now >= nextRequestNanos - (rests ? state.options.heartbeatNanos() : 0)) {
             requestFromAll();
         }
     }
 
     /** Includes learners, which may soon be members. */
     void requestFromAll() {
-        nextRequestNanos = state.now + Math.min(4 * state.options.heartbeatNanos(), state.pledges.patienceNanos() / 10);
+        long usualNanos = ReplicaStatus.RENEWAL_BEATS * state.options.heartbeatNanos();
+        nextRequestNanos = state.now + Math.min(usualNanos, state.pledges.patienceNanos() / 10);
         group.followers.values().forEach(this::requestFrom);
     }
 

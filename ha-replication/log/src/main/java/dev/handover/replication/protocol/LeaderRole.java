@@ -226,9 +226,9 @@ final class LeaderRole {
         return awaited;
     }
 
-    /** Returns whether the barrier is committed, so that no replica has a higher commit index. */
-    boolean hasServed() {
-        return quorum.isServing();
+    /** Returns an index beyond which no replica has committed anything; 0 before the barrier is committed. */
+    long servedIndex() {
+        return quorum.isServing() ? quorum.highestCommit() : 0;
     }
 
     boolean awaitsStore() {
@@ -282,6 +282,7 @@ final class LeaderRole {
             last = entry;
         }
         state.log.append(entries);
+        state.leases.demanded();
         quorum.appended(bytes);
         catchUpThrottle.appended(entries.size());
         state.effects.add(new Effect.Accepted(proposals, first, group.configuration.epoch()));
@@ -291,6 +292,17 @@ final class LeaderRole {
     /** R29: a caller on that node waits until its replica has applied everything that was appended so far. */
     void awaitedOn(NodeId node) {
         awaitedOn(node, state.log.lastIndex());
+    }
+
+    /** R33: callers on these nodes wait for the last entries. */
+    void acknowledgeTo(List<NodeId> nodes) {
+        boolean isDirect = !state.lent.haveEnded(state.now) && !state.isStopping() && quorum.acknowledgeTo(nodes);
+        for (NodeId node : nodes) {
+            ReplicaId id = state.heard.get(node);
+            if (!isDirect || id == null || !state.lent.holders().contains(id)) {
+                awaitedOn(node);
+            }
+        }
     }
 
     private void awaitedOn(NodeId node, long index) {
@@ -456,7 +468,7 @@ final class LeaderRole {
             return;
         }
         for (long readId : readIds) {
-            state.effects.add(new Effect.ReadLeased(readId, state.commitIndex, lease));
+            reads.confirmed(null, readId, quorum.highestCommit(), lease);
         }
     }
 
@@ -479,7 +491,8 @@ final class LeaderRole {
         FollowerProgress follower = noteContact(from);
         if (follower != null && wish.epoch() == group.configuration.epoch()) {
             follower.firmNanos = Math.max(follower.firmNanos, wish.sentNanos());
-            if (state.options.leases().followers() && lease() != null) {
+            // R21: without ticks, a follower does not notice when its clocks jump
+            if (state.options.leases().followers() && !follower.resting && lease() != null) {
                 quorum.lendTo(follower, wish.requestId());
             }
         }
@@ -499,19 +512,23 @@ final class LeaderRole {
             reads.add(from.node(), request.requestId(), witness);
             serveReads(witness);
         }
-        awaitedOn(from.node(), quorum.isServing() ? state.commitIndex : state.log.lastIndex());
+        awaitedOn(from.node(), quorum.isServing() ? quorum.highestCommit() : state.log.lastIndex());
         FollowerProgress asker = followers.get(from);
         if (asker != null && asker.sentCommit < state.commitIndex) {
             shipping.flush(asker); // it has to apply the log up to the read index
         }
+        state.leases.demanded();
+        if (asker != null && asker.resting && state.leases.areInDemand()) {
+            shipping.heartbeat(asker); // R21: it gets a lease, and does not rest while it reads
+        }
         if (confirmed) {
-            state.send(from.node(), new Message.ReadIndexReply(request.requestId(), state.commitIndex));
+            reads.confirmed(from.node(), request.requestId(), quorum.highestCommit(), null);
         }
     }
 
     private void serveReads(@Nullable ReplicaId witness) {
         if (quorum.isServing()) { // R16: only after the leader's own barrier is committed
-            reads.serve(state.commitIndex);
+            reads.serve(quorum.highestCommit());
         }
         quorum.recheckReads();
         if (reads.unconfirmed()) {
@@ -591,7 +608,7 @@ final class LeaderRole {
         policy.evaluateSet(
                 group.configuration, followers, state.commitIndex < state.log.lastIndex() || reads.unconfirmed());
         selection.applyLimit();
-        tenure.tick();
+        tenure.tick(rests());
         shipping.tick();
         if (reads.isLate()) {
             askForRound(null);
@@ -619,7 +636,7 @@ final class LeaderRole {
                 || state.options.leases().followers()) {
             quorum.advance(); // grants, leases, or the wait for another in-sync set, may have ended
         }
-        if (quorum.isServing()) {
+        if (quorum.isServing() && !rests()) {
             state.leases.renew(group.configuration, followers.values());
         }
         quorum.recheckReads();
@@ -631,14 +648,13 @@ final class LeaderRole {
 
     /** Returns whether the leader has nothing to do that depends on time. */
     private boolean mayRest() {
-        boolean leases =
-                group.configuration.leaseNanos() > 0 || state.options.leases().periodNanos() > 0; // R16: leases expire
         boolean another = state.preference.isUneven()
                 && state.preference.better(transferTargets.withRoomOrStandingBy())
                         != null; // R23: a transfer becomes due
         return isServing()
-                && !leases
-                && state.pledges.patienceNanos() == 0 // R32: pledges expire, too
+                && !state.leases.areInDemand() // R16: leases lapse during the rest
+                && tenure.mayRest()
+                && !quorum.awaitsStore() // a tick reports the stall
                 && !another
                 && !state.disk.lacksRoom()
                 && state.applier.isIdle()

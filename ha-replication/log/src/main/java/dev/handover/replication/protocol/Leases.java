@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Andersen and M. Kaminsky, "Paxos Quorum Leases", 2014.
  */
 final class Leases {
+    /** R21: after this many failure time-outs without a call, leases no longer keep the group from resting. */
+    private static final int DEMAND_TIMEOUTS = 10;
+
     private final ReplicaState state;
     private final BorrowedLease borrowed = new BorrowedLease();
     private long term = 1;
@@ -27,6 +30,7 @@ final class Leases {
     private boolean clockTrusted = true;
 
     private long lastAskedNanos = Long.MIN_VALUE / 2;
+    private long demandedNanos = Long.MIN_VALUE / 2;
 
     Leases(ReplicaState state) {
         this.state = state;
@@ -40,6 +44,16 @@ final class Leases {
     /** Returns whether another replica may rely on the lease. Unlike this node's reads, it cannot check it later. */
     boolean isClockTrusted() {
         return clockTrusted;
+    }
+
+    /** Notes a read or write that a lease has made faster, or could have. */
+    void demanded() {
+        demandedNanos = state.now;
+    }
+
+    boolean areInDemand() {
+        return state.options.leases().periodNanos() > 0
+                && state.now - demandedNanos < DEMAND_TIMEOUTS * state.options.failureTimeoutNanos();
     }
 
     private long period(Configuration configuration) {

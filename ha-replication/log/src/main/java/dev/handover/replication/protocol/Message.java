@@ -24,10 +24,11 @@ public sealed interface Message {
             implements OfCore {}
 
     /**
-     * Sent to the leader of {@code epoch}: what is durable here and matches the leader's log (R4).
+     * Sent to the leader of {@code epoch}: what is durable here and matches the leader's log (R4). Members also send
+     * it to a follower that may commit directly (R33).
      *
      * @param durableIndex everything up to this index is durable and equal to the leader's log
-     * @param round greatest round received in this epoch
+     * @param round greatest round received in this epoch. From the leader: the followers that wait, as bits
      */
     record Ack(long epoch, long durableIndex, long round) implements OfCore {}
 

@@ -142,6 +142,8 @@ final class PeerEvents {
         } else if (message instanceof Message.Ack ack) {
             if (leadership != null) {
                 leadership.acknowledged(from, ack);
+            } else {
+                following.acknowledgedBy(from, ack);
             }
         } else if (message instanceof Message.Mismatch mismatch) {
             if (leadership != null) {

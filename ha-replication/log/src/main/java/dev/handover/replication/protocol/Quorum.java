@@ -38,6 +38,9 @@ final class Quorum {
     /** R26: until then, an earlier leader may rely on a lease of another member. */
     private long promisedNanos = Long.MIN_VALUE;
 
+    /** R33: the last entry that this leader has acknowledged to its followers, which may commit it first. */
+    private long releasedIndex;
+
     private @Nullable Intent intent;
 
     /**
@@ -88,6 +91,40 @@ final class Quorum {
 
     long barrierIndex() {
         return barrierIndex;
+    }
+
+    /** Returns an index beyond which no replica has committed anything in this leadership. */
+    long highestCommit() {
+        return Math.max(state.commitIndex, releasedIndex);
+    }
+
+    /** R33: acknowledges this leader's log to the members, unless its commit lacks more than their answers. */
+    boolean acknowledgeTo(List<NodeId> waiting) {
+        Configuration present = group.configuration;
+        long bits = DirectCommit.bitsOf(present, waiting);
+        if (bits == 0 || state.log.durableIndex() <= state.commitIndex || !needsOnlyMembers()) {
+            return false;
+        }
+        releasedIndex = state.log.durableIndex();
+        for (ReplicaId member : members()) {
+            state.send(member.node(), new Message.Ack(present.epoch(), releasedIndex, bits));
+        }
+        return true;
+    }
+
+    private boolean needsOnlyMembers() {
+        Configuration present = group.configuration;
+        boolean isChanging = agent.proposal() != null || intent != null;
+        for (FollowerProgress follower : group.followers.values()) {
+            isChanging |= follower.counted;
+        }
+        return serving
+                && !isChanging
+                && state.epochIsDurable()
+                && !awaitsStore()
+                && !through.hasShortLease()
+                && !present.commitsWithoutOne()
+                && present.minInSync() <= 1; // with too few members, reads would wait for a commit that cannot come
     }
 
     /** Returns the size of the commands that are appended and not committed. */
@@ -205,7 +242,7 @@ final class Quorum {
         int quorum = present.commitQuorum(inSync.size(), spare);
         long held = Math.min(state.log.durableIndex(), group.reached(inSync, quorum, Answer.INDEX));
         // R27: the new quorum holds all that is committed
-        boolean enough = held >= Math.max(state.commitIndex, barrierIndex);
+        boolean enough = held >= Math.max(highestCommit(), barrierIndex);
         intent = enough ? null : new Intent(inSync, quorum, state.now + 2 * state.options.heartbeatNanos());
         return enough;
     }
@@ -229,7 +266,7 @@ final class Quorum {
 
     void advance() {
         if (state.storeLease.isRequired() && barrierIndex != Long.MAX_VALUE) {
-            through.follow(group.configuration, serving ? state.commitIndex : barrierIndex - 1);
+            through.follow(group.configuration, serving ? highestCommit() : barrierIndex - 1);
         }
         if (awaitsStore()) {
             return;
@@ -261,6 +298,7 @@ final class Quorum {
             return;
         }
         state.advanceCommit(held);
+        reads.committed();
         while (!uncommitted.isEmpty() && uncommitted.getFirst().lastIndex <= state.commitIndex) {
             uncommittedBytes -= uncommitted.removeFirst().bytes;
         }

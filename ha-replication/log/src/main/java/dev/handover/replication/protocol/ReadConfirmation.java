@@ -32,11 +32,18 @@ final class ReadConfirmation {
     private record Waiting(
             @Nullable NodeId from, long id, @Nullable ReplicaId witness, long round, long index, long sinceNanos) {}
 
+    /** A read that is confirmed, by a round or by this lease. */
+    private record Confirmed(@Nullable NodeId from, long id, long index, @Nullable Lease lease) {}
+
     private final ReplicaState state;
     /** Reads without a round yet. They wait here until the barrier is committed. */
     private final Deque<Waiting> early = new ArrayDeque<>();
 
     private final Deque<Waiting> unconfirmed = new ArrayDeque<>();
+
+    /** R33: reads whose index is not committed here yet. They fail with the leadership, as the entry may be lost. */
+    private final Deque<Confirmed> ahead = new ArrayDeque<>();
+
     private final FastestMembers fastest = new FastestMembers();
     private long round;
 
@@ -50,7 +57,7 @@ final class ReadConfirmation {
     }
 
     boolean isEmpty() {
-        return early.isEmpty() && unconfirmed.isEmpty();
+        return early.isEmpty() && unconfirmed.isEmpty() && ahead.isEmpty();
     }
 
     boolean unconfirmed() {
@@ -60,20 +67,20 @@ final class ReadConfirmation {
     void add(@Nullable NodeId from, long id, @Nullable ReplicaId witness) {
         Waiting read = new Waiting(from, id, witness, 0, 0, 0);
         if (early.size() + unconfirmed.size() >= LIMIT) {
-            fail(read, Effect.Rejection.OVERLOADED);
+            fail(from, id, Effect.Rejection.OVERLOADED);
         } else {
             early.add(read);
         }
     }
 
     /** The barrier is committed. Reads that have arrived since the last call get the next round. */
-    void serve(long commitIndex) {
+    void serve(long readIndex) {
         if (early.isEmpty()) {
             return;
         }
         round++;
         for (Waiting read : early) {
-            unconfirmed.add(new Waiting(read.from, read.id, read.witness, round, commitIndex, state.now));
+            unconfirmed.add(new Waiting(read.from, read.id, read.witness, round, readIndex, state.now));
         }
         early.clear();
     }
@@ -89,10 +96,28 @@ final class ReadConfirmation {
 
     void confirmOldest() {
         Waiting read = unconfirmed.removeFirst();
-        if (read.from == null) {
-            state.effects.add(new Effect.ReadReady(read.id, read.index));
+        confirmed(read.from, read.id, read.index, null);
+    }
+
+    /** Answers a confirmed read as soon as its index is committed here. */
+    void confirmed(@Nullable NodeId from, long id, long index, @Nullable Lease lease) {
+        if (index > state.commitIndex && ahead.size() >= LIMIT) {
+            fail(from, id, Effect.Rejection.OVERLOADED);
+        } else if (index > state.commitIndex) {
+            ahead.add(new Confirmed(from, id, index, lease));
+        } else if (from != null) {
+            state.send(from, new Message.ReadIndexReply(id, index));
         } else {
-            state.send(read.from, new Message.ReadIndexReply(read.id, read.index));
+            state.effects.add(
+                    lease == null ? new Effect.ReadReady(id, index) : new Effect.ReadLeased(id, index, lease));
+        }
+    }
+
+    /** The commit index may have grown. */
+    void committed() {
+        while (!ahead.isEmpty() && ahead.getFirst().index <= state.commitIndex) {
+            Confirmed read = ahead.removeFirst();
+            confirmed(read.from, read.id, read.index, read.lease);
         }
     }
 
@@ -124,20 +149,24 @@ final class ReadConfirmation {
 
     void fail(Effect.Rejection reason) {
         for (Waiting read : early) {
-            fail(read, reason);
+            fail(read.from, read.id, reason);
         }
         for (Waiting read : unconfirmed) {
-            fail(read, reason);
+            fail(read.from, read.id, reason);
         }
         early.clear();
         unconfirmed.clear();
+        for (Confirmed read : ahead) {
+            fail(read.from, read.id, reason);
+        }
+        ahead.clear();
     }
 
-    private void fail(Waiting read, Effect.Rejection reason) {
-        if (read.from == null) {
-            state.effects.add(new Effect.ReadFailed(read.id, reason));
+    private void fail(@Nullable NodeId from, long id, Effect.Rejection reason) {
+        if (from == null) {
+            state.effects.add(new Effect.ReadFailed(id, reason));
         } else {
-            state.send(read.from, new Message.ReadIndexReply(read.id, -1));
+            state.send(from, new Message.ReadIndexReply(id, -1));
         }
     }
 }

@@ -57,7 +57,7 @@ public final class ReplicaProtocol {
         state = new ReplicaState(options, self, recovered, ids);
         setup.applyTo(state);
         agent = new ConfigurationAgent(state, this::configurationSeen);
-        following = new FollowerRole(state);
+        following = new FollowerRole(state, agent);
         transfer = new Transfer(state, agent);
         Quiescence quiescence = new Quiescence(state, agent);
         membership = new MembershipChanges(state, agent);
@@ -126,6 +126,10 @@ public final class ReplicaProtocol {
             leading.announceCommit();
         } else if (hint instanceof Event.AwaitedOn awaited && leading != null) {
             leading.awaitedOn(awaited.node());
+        } else if (hint instanceof Event.AcknowledgeTo waiting && leading != null) {
+            leading.acknowledgeTo(waiting.nodes());
+        } else if (hint instanceof Event.LeaseUsed) {
+            state.leases.demanded();
         } else if (hint instanceof Event.ClockTrusted clock) {
             state.leases.trustClock(clock.trusted());
         } else if (hint instanceof Event.MemoryLimit limit) {
@@ -301,6 +305,7 @@ public final class ReplicaProtocol {
     }
 
     private void readLeased(List<Long> readIds) {
+        state.leases.demanded();
         LeaderRole leading = roles.leading();
         if (leading != null) {
             leading.readLeased(readIds);

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * because the event loop reads it after every step. Only the thread that steps the core may use it.
  */
 public final class ReplicaStatus {
+    /** The leader of a job needs a tick after this many heartbeat intervals, also while it {@link #rests} (R32). */
+    public static final int RENEWAL_BEATS = 4;
+
     /** A lease that is used without the core ends after this time, before a long pause could matter (R25, D1). */
     private static final long UNWATCHED_NANOS = 1_000_000_000;
 
@@ -49,13 +52,14 @@ public final class ReplicaStatus {
         return leading == null ? 0 : leading.uncommittedBytes();
     }
 
-    /** Returns the commit index if this replica leads and has served, also after its stop; 0 otherwise (D5). */
+    /**
+     * Returns the last entry that may be acknowledged, if this replica leads and has served, also after its stop; 0
+     * otherwise (D5). It is beyond the commit index if a follower may have committed more (R33).
+     */
     public long servedIndex() {
         LeaderRole leading = roles.leading();
         // D8: the group closes only after all loans have ended
-        return leading != null && leading.hasServed() && state.lent.remainingNanos(state.now) == 0
-                ? state.commitIndex
-                : 0;
+        return leading != null && state.lent.remainingNanos(state.now) == 0 ? leading.servedIndex() : 0;
     }
 
     /**

@@ -105,7 +105,7 @@ class BeatsTest {
         exchange(5);
         long heard = now;
 
-        now += TIMEOUT;
+        now += TIMEOUT / 2 - BEAT;
         assertThat(b.wakes(now)).isEmpty();
         now += 1;
 

@@ -85,14 +85,17 @@ class RestTest {
     }
 
     @Test
-    void shouldNotAskWithLeasesWhichMustBeRenewed() {
+    void shouldAskOnlyWhenLeasesAreNoLongerUsed() {
         LeaseOptions leases = new LeaseOptions(OPTIONS.failureTimeoutNanos(), 0.1);
         CoreBench bench = CoreBench.leaderAlone(OPTIONS.withLeases(leases));
         admitB(bench);
+        bench.step(new Event.LeaseUsed());
 
-        idle(bench, 2000);
-
+        idle(bench, 4900);
         assertThat(bench.sent(Message.Rest.class)).isEmpty();
+
+        idle(bench, 200);
+        assertThat(bench.sent(Message.Rest.class)).isNotEmpty();
     }
 
     @Test

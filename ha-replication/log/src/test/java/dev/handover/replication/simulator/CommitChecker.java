@@ -51,9 +51,14 @@ final class CommitChecker {
         if (process.barrierIndex > 0) {
             restsOnAcknowledgements(process, index);
             extend(process, index);
-        } else {
+        } else if (index > lastIndex) {
+            Configuration own = sim.register.ofEpoch(process.epoch);
             SimFailure.unless(
-                    index <= lastIndex, "I6", replica.node() + " considers " + index + " committed, no leader does");
+                    own != null && holders(process, own, index) == own.inSync().size(),
+                    "I6",
+                    replica.node() + " considers " + index + " committed, without a leader or all members");
+            sim.counts.count(SimCounts.Happening.COMMITTED_BY_FOLLOWER);
+            extend(process, index);
         }
         SimFailure.unless(
                 replica.log().chainAt(index) == chain[(int) index],

@@ -2,10 +2,66 @@ package dev.handover.replication.simulator;
 
 import java.util.List;
 
-/** Mutations of the core that matter only where followers have leases (R30). */
+/** Mutations of the core that matter only where followers have leases (R30, R33). */
 public final class FollowerLeaseMutations {
     /** All of them. */
     public static final List<Mutation> ALL = List.of(
+            new Mutation(
+                    "R33",
+                    "r33-leased-read-at-own-commit",
+                    "answers a read by its lease without what a follower has committed",
+                    "LeaderRole.java",
+                    "reads.confirmed(null, readId, quorum.highestCommit(), lease);",
+                    "reads.confirmed(null, readId, state.commitIndex, lease);"),
+            new Mutation(
+                    "R33",
+                    "r33-read-index-at-own-commit",
+                    "gives a read index without what a follower has committed",
+                    "LeaderRole.java",
+                    "request.requestId(), quorum.highestCommit(), null);",
+                    "request.requestId(), state.commitIndex, null);"),
+            new Mutation(
+                    "R33",
+                    "r33-round-at-own-commit",
+                    "confirms a read without what a follower has committed",
+                    "LeaderRole.java",
+                    "reads.serve(quorum.highestCommit());",
+                    "reads.serve(state.commitIndex);"),
+            new Mutation(
+                    "R33",
+                    "r33-admits-at-own-commit",
+                    "admits a learner that lacks what a follower has committed",
+                    "ConfigurationChanges.java",
+                    "Math.max(quorum.highestCommit(), quorum.barrierIndex())",
+                    "Math.max(state.commitIndex, quorum.barrierIndex())"),
+            new Mutation(
+                    "R33",
+                    "r33-closes-at-own-commit",
+                    "closes a group without what a follower has committed",
+                    "LeaderRole.java",
+                    "quorum.highestCommit() : 0",
+                    "state.commitIndex : 0"),
+            new Mutation(
+                    "R33",
+                    "r33-during-a-change",
+                    "lets followers commit while the in-sync set changes",
+                    "Quorum.java",
+                    "&& !isChanging",
+                    ""),
+            new Mutation(
+                    "R33",
+                    "r33-other-epoch",
+                    "counts an acknowledgement of another epoch as a follower",
+                    "DirectCommit.java",
+                    "ack.epoch() != known.epoch() || ",
+                    ""),
+            new Mutation(
+                    "R33",
+                    "r33-without-lease",
+                    "commits as a follower after its lease",
+                    "DirectCommit.java",
+                    " && state.leases.borrowed() != null",
+                    ""),
             new Mutation(
                     "R30",
                     "r30-commit-does-not-wait",

@@ -31,7 +31,7 @@ public final class Mutant {
         if (FollowerLeaseMutations.ALL.contains(mutation)) {
             List<String> tests = Boolean.getBoolean("sim.mutation.simulatorOnly")
                     ? List.of()
-                    : List.of("protocol.FollowerLeaseTest");
+                    : List.of("protocol.FollowerLeaseTest", "protocol.DirectCommitTest");
             return hunt(mutation, tests, MutantHunt.WithFollowerLeases.class.getName(), seeds, steps);
         }
         String hunter = mutation.isOfRegisters() ? "register.RegisterHunt" : "simulator.MutantHunt";

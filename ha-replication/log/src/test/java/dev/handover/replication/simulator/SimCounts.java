@@ -38,6 +38,8 @@ final class SimCounts {
         READ_LEASED,
         /** R30: the same on a follower. */
         READ_LEASED_BY_FOLLOWER,
+        /** R33: a follower has committed an entry before its leader. */
+        COMMITTED_BY_FOLLOWER,
         /** R30: a follower has returned its lease. */
         LEASE_RETURNED,
         /** R15: a leader without room gave the leadership to one that has some. */

@@ -347,6 +347,12 @@ final class SimReplica {
                 beats.before(event, clock());
                 step(event);
             }
+            if (running && sim.parameters.followerLeases && event instanceof Event.Persisted written) {
+                step(new Event.AcknowledgeTo(sim.replicas.stream()
+                        .filter(other -> (written.writeId() + other.index()) % 3 > 0)
+                        .map(SimReplica::node)
+                        .toList()));
+            }
         });
     }
 

@@ -205,14 +205,14 @@ public final class SpareMutations {
                     "r27-spare-without-barrier",
                     "asks the remaining members only for its commit index, which is 0 at first",
                     "Quorum.java",
-                    "held >= Math.max(state.commitIndex, barrierIndex);",
+                    "held >= Math.max(highestCommit(), barrierIndex);",
                     "held >= state.commitIndex;"),
             new Mutation(
                     "R27",
                     "r27-spare-only-barrier",
                     "asks the remaining members only for its barrier",
                     "Quorum.java",
-                    "held >= Math.max(state.commitIndex, barrierIndex);",
+                    "held >= Math.max(highestCommit(), barrierIndex);",
                     "held >= barrierIndex;"),
             new Mutation(
                     "R27",

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 public interface BlockingSession {
     /**
      * Submits a command. The calling thread waits for the future and adds no stage to it. If it stops waiting before
-     * the future is complete, it calls {@link #stopWaiting}.
+     * the future is complete, it calls {@link #stopWaiting}. The array is not copied, and must never change.
      */
     CompletableFuture<byte[]> submitBlocking(byte[] command);
 

@@ -75,8 +75,9 @@ final class GroupClosing {
         long index = onLoop(replica.driver()::servedIndexAtEnd);
         Configuration last = replica.standing().configuration();
         if (index > 0 && last != null) {
-            boolean archived = completeArchive(last, index, deadline); // D5: a closed group is archived
-            if (archived || !attempt.hasState()) {
+            long committed = onLoop(replica.driver()::commitIndex); // R33: a follower may be ahead
+            boolean archived = completeArchive(last, committed, deadline); // D5: a closed group is archived
+            if ((archived && committed == index) || !attempt.hasState()) {
                 mark(last, index, deadline);
             } else if (writer != null && writer.hasStored(last, index) || restorableTo(last) >= index) {
                 LOG.info("{} has not closed the group, but the database has all changes", replica.label());

@@ -29,8 +29,10 @@ import dev.handover.replication.recovery.CommittedPosition;
 import dev.handover.replication.site.SiteLink;
 import dev.handover.replication.transport.Envelope;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +65,9 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
 
     /** Nodes on which a caller waits for the node's own copy; null unless the state machine is the library's. */
     private final @Nullable List<NodeId> awaiting;
+
+    /** Instead of those, nodes that have forwarded commands and should commit them directly (R33). */
+    private final Set<NodeId> distant = new LinkedHashSet<>();
 
     private final boolean hasLeases;
     private final boolean hasPatience;
@@ -131,9 +136,13 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
         return effects.committed();
     }
 
-    /** Returns the last entry that this replica has committed, if it has led until it ended; 0 otherwise. */
+    /** Returns the last entry that may be acknowledged, if this replica has led until it ended; 0 otherwise. */
     public long servedIndexAtEnd() {
         return shutdown.ended ? core.servedIndex() : 0; // D5: only after the end
+    }
+
+    public long commitIndex() {
+        return core.commitIndex();
     }
 
     /** Returns whether the log ends with this entry, or with a more recent one. */
@@ -182,6 +191,8 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
             if (message instanceof Message.Readiness readiness
                     && readiness.state() == Message.ReadinessState.STOPPING) {
                 stops(from);
+            } else if (message instanceof Message.Ack && !core.role().leads()) {
+                requests.commitsDirectly();
             }
             if (message instanceof Message.LeaseRequest
                     || hasLeases
@@ -202,7 +213,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
             try { // no lambda, because a new leader runs this for the first time
                 requests.received(from, message, core.role().leads());
                 if (awaiting != null && message instanceof Message.Forward) {
-                    awaiting.add(from);
+                    (leasedCopy != null && requests.batching().isFar() ? distant : awaiting).add(from);
                 }
             } catch (RuntimeException | Error e) {
                 shutdown.defect(e);
@@ -257,6 +268,11 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
 
     /** Runs after all other effects, so that the members get the entries first. */
     private void serveAwaiting(List<NodeId> nodes) {
+        if (!distant.isEmpty() && !gathers && !shutdown.ended) {
+            steps.step(new Event.AcknowledgeTo(List.copyOf(distant)));
+            distant.clear();
+            effects.execute(steps.takeEffects());
+        }
         for (int i = 0; i < nodes.size() && !shutdown.ended; i++) {
             steps.step(new Event.AwaitedOn(nodes.get(i)));
             if (steps.hasEffects()) {
@@ -392,6 +408,9 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
         if (!shutdown.ended) {
             room.checkFreeSpace(core.role().leads());
             take(steps.tickNow());
+            if (leasedCopy != null && leasedCopy.takeUse()) {
+                steps.step(new Event.LeaseUsed());
+            }
         }
         if (busy || steps.hasEffects()) {
             touch();
@@ -412,6 +431,11 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
                     .tick(nowNanos(), steps.appliedIndex(), core.role().leads());
         });
         replies.tick();
+    }
+
+    @Override
+    public boolean renewsAtRest() {
+        return (hasPatience || hasLeases) && core.role().leads() && !shutdown.ended;
     }
 
     @Override

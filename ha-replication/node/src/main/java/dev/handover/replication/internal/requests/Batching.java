@@ -5,7 +5,8 @@ package dev.handover.replication.internal.requests;
  * its size. So a few commands wait for the commit of the previous batch. Callers that work in a loop return right after
  * that commit, and are waited for as long as this usually succeeds. A single caller never waits.
  *
- * <p>Without syncs, a batch costs only its messages. A few callers then never wait, and none is waited for.
+ * <p>Without syncs, a batch costs only its messages. A few callers then never wait, and none is waited for. If the
+ * members are far apart, no command waits: a batch is what has arrived while the event loop was at work.
  *
  * <p>Belongs to the event loop.
  */
@@ -31,6 +32,7 @@ public final class Batching {
     /** Without credit, only one of this many batches waits for callers, which shows whether they have changed. */
     private static final int TRIAL_EVERY = 32;
 
+    private final Distance distance = new Distance();
     private int waiting;
     private long waitingBytes;
 
@@ -63,6 +65,7 @@ public final class Batching {
      * @param syncs whether a commit needs a sync
      */
     public boolean waits(long nowNanos, long commitIndex, boolean syncs) {
+        distance.committed(commitIndex, nowNanos, syncs);
         if (underWay > 0 && commitIndex >= lastIndex) {
             committed(nowNanos);
         }
@@ -72,6 +75,7 @@ public final class Batching {
         boolean enough = waiting >= ENOUGH_COMMANDS || waitingBytes >= ENOUGH_BYTES;
         if (underWay > 0) {
             return !enough
+                    && !isFar()
                     && (syncs || lastIndex - commitIndex >= FEW_COMMANDS)
                     && nowNanos - proposedNanos < LONGEST_NANOS;
         }
@@ -100,6 +104,11 @@ public final class Batching {
         return hasWaited;
     }
 
+    /** Returns whether commits mostly wait for the network. */
+    public boolean isFar() {
+        return distance.isFar();
+    }
+
     public long untilNanos() {
         return untilNanos;
     }
@@ -114,6 +123,7 @@ public final class Batching {
     void appended(int commands, long index, long nowNanos) {
         underWay = Math.min(ENOUGH_COMMANDS, underWay + commands);
         lastIndex = index;
+        distance.appended(index, nowNanos);
         proposedNanos = nowNanos;
         hasWaited = false;
     }

@@ -71,6 +71,7 @@ public final class Commands {
     /** Commands that were sent to another node, by the tags under which it answers. */
     private final LongMap<Submission> forwarded = new LongMap<>();
 
+    private final SentCommands sent = new SentCommands();
     private final long firstSequence;
     private final byte[] openPayload;
     private final long sessionRestNanos;
@@ -112,6 +113,10 @@ public final class Commands {
     /** The session of {@link ReplicatedLog#submit}. */
     public CallerSession own() {
         return own;
+    }
+
+    SentCommands sent() {
+        return sent;
     }
 
     /** Creates a session for one caller on this node. Any thread. */
@@ -228,8 +233,9 @@ public final class Commands {
         }
     }
 
-    private static void notUnderWay(Submission submission) {
+    private void notUnderWay(Submission submission) {
         if (submission.sent) {
+            sent.remove(submission);
             submission.sent = false;
             if (!submission.opens) {
                 submission.session.underWay--;
@@ -404,6 +410,7 @@ public final class Commands {
             if (!blocked && to != null && replica.send(to, new Message.Forward(List.copyOf(proposals)))) {
                 for (Submission s : submissions) {
                     leaves(s, to);
+                    sent.add(s);
                     if (!s.forwarded) {
                         s.forwarded = true;
                         forwarded.put(s.tag, s);

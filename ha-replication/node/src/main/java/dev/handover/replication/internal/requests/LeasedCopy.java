@@ -22,6 +22,7 @@ public final class LeasedCopy {
     private final LeaseClock clock;
     private final LongSupplier droppedLease;
     private volatile @Nullable Published published;
+    private volatile boolean used;
 
     LeasedCopy(GroupApplier state, LastChanges changes, LeaseClock clock, LongSupplier droppedLease) {
         this.state = state;
@@ -39,6 +40,13 @@ public final class LeasedCopy {
         }
     }
 
+    /** Returns whether a caller has asked {@link #isCurrent} since the last call. */
+    public boolean takeUse() {
+        boolean was = used;
+        used = false;
+        return was;
+    }
+
     /** Sets the core's lease, after all its effects were executed. */
     public void publish(@Nullable Lease lease) {
         Published before = published;
@@ -54,6 +62,9 @@ public final class LeasedCopy {
      * Any thread.
      */
     public boolean isCurrent(int key) {
+        if (!used) { // readers on many cores would otherwise contend for this field
+            used = true;
+        }
         Published now = published;
         return now != null
                 && state.isReadable(changes.indexOf(key))

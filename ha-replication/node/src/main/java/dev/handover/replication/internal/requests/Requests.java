@@ -132,6 +132,11 @@ public final class Requests {
         }
     }
 
+    /** Notes that this follower may commit before its leader (R33). */
+    public void commitsDirectly() {
+        commands.sent().commitsDirectly();
+    }
+
     /** Refuses the commands that have waited here for so long that their callers are about to give up. */
     public void refuseOverdue(long nowNanos) {
         long timeoutNanos = replica.node().options().timeouts().command().toNanos();
@@ -149,6 +154,7 @@ public final class Requests {
             List<LogEntry> entries = apply.entries();
             replica.extensions().committed(entries);
             @Nullable Origin @Nullable [] waiting = pendingAnswers.waitingFor(entries);
+            waiting = waiting != null ? waiting : commands.sent().waitingFor(entries);
             GroupApplier.Task task = new GroupApplier.Task(applied, entries, waiting, 0);
             if (!LightApply.post(replica.node(), task)) {
                 replica.node().applier().run(task);

@@ -116,6 +116,10 @@ public final class GroupApplier {
     private final ReplicaContext replica;
     private final Owner owner;
     private final StateMachine stateMachine;
+
+    /** Whether the state machine is the library's, which neither changes a command nor reuses an answer's array. */
+    private final boolean isOwn;
+
     private final SnapshotTaker snapshots;
     private final SnapshotRestorer restoring;
     private final PendingRestores restores;
@@ -156,6 +160,7 @@ public final class GroupApplier {
         this.replica = replica;
         this.owner = owner;
         this.stateMachine = stateMachine;
+        isOwn = stateMachine instanceof HostedStateMachine;
         outbox = new GroupOutbox(replica.label(), stateMachine, replica.node()::wallClockMillis);
         snapshots = new SnapshotTaker(replica, stateMachine, this);
         restoring = new SnapshotRestorer(replica, stateMachine, outbox);
@@ -421,6 +426,8 @@ public final class GroupApplier {
             Origin origin = waiting == null ? null : waiting[i];
             if (origin instanceof Submission submission) {
                 addAnswer(submission, entry, result, answers, results);
+            } else if (origin instanceof Origin.Sent sent && result != null) {
+                addAnswer(sent.submission(), entry, result, answers, results);
             } else if (origin instanceof Origin.Forwarded forwarded) {
                 if (stateMachine instanceof NoStateMachine && entry.kind() == LogEntry.Kind.COMMAND) {
                     failWithoutStateMachine(forwarded.node(), entry);
@@ -569,8 +576,11 @@ public final class GroupApplier {
         try {
             result = stateMachine instanceof InPlaceStateMachine inPlace
                     ? inPlace.apply(entry.index(), entry.epoch(), entry.timestamp(), view(entry))
-                    : stateMachine.apply(
-                            new Command(entry.index(), entry.epoch(), entry.timestamp(), Copies.payloadOf(entry)));
+                    : stateMachine.apply(new Command(
+                            entry.index(),
+                            entry.epoch(),
+                            entry.timestamp(),
+                            isOwn ? entry.payload() : Copies.payloadOf(entry)));
         } catch (CommandRejectedException rejection) {
             if (rejection.getCause() instanceof UndecodableCommand) {
                 if (entry.sequence() >= UndecodableCommand.FIRST_CHECKED_SEQUENCE) {
@@ -590,7 +600,7 @@ public final class GroupApplier {
         }
         comparison.answered(result);
         outbox.keep(comparison);
-        byte[] own = Copies.of(result); // kept for repeated commands, while the state machine may reuse its array
+        byte[] own = isOwn ? result : Copies.of(result); // kept for repeated commands
         observe(entry, own);
         return MarkedAnswer.of(own);
     }

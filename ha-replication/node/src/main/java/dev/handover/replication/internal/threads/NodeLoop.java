@@ -7,7 +7,9 @@ import dev.handover.replication.protocol.Beats;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.ProtocolOptions;
+import dev.handover.replication.protocol.ReplicaStatus;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -48,6 +50,9 @@ public final class NodeLoop extends Worker {
 
         /** Returns whether the group is idle and needs no ticks until something happens (R21). */
         boolean rests();
+
+        /** Returns whether the group needs rare ticks while it rests: for pledges (R32), or to notice a stall. */
+        boolean renewsAtRest();
 
         /** Proposes waiting commands, requests reads, and executes effects. Called after all waiting tasks were run. */
         void flush();
@@ -110,6 +115,12 @@ public final class NodeLoop extends Worker {
 
     private long timedNanos;
 
+    /** Resting replicas that get a tick at {@link #renewalDueNanos}, all together, so that they share packets. */
+    private final Set<Member> renewing = new LinkedHashSet<>();
+
+    private final long renewalNanos;
+    private long renewalDueNanos;
+
     private final TickRotation rotation = new TickRotation();
 
     private List<Member> touched = new ArrayList<>();
@@ -137,7 +148,11 @@ public final class NodeLoop extends Worker {
         this.sender = sender;
         tailBytes = options.tailBytes();
         beats = new Beats(options.heartbeatNanos(), options.failureTimeoutNanos());
-        lookNanos = options.heartbeatNanos() / 2;
+        renewalNanos = ReplicaStatus.RENEWAL_BEATS * options.heartbeatNanos();
+        renewalDueNanos = nowNanos;
+        // Each look sends the beats, and so wakes threads on all nodes. Five within a failure time-out are enough.
+        long heartbeatNanos = options.heartbeatNanos();
+        lookNanos = options.failureTimeoutNanos() >= 10 * heartbeatNanos ? 2 * heartbeatNanos : heartbeatNanos / 2;
         timeoutNanos = options.failureTimeoutNanos() / 2;
     }
 
@@ -281,6 +296,9 @@ public final class NodeLoop extends Worker {
                 tick(rotation.next(ticked.size()));
             }
         }
+        if (!renewing.isEmpty() && nowNanos - renewalDueNanos >= 0 && !silent) {
+            renew();
+        }
         if (!timed.isEmpty() && nowNanos - timedNanos >= 0) {
             for (Member replica : timed) {
                 replica.touch();
@@ -297,6 +315,8 @@ public final class NodeLoop extends Worker {
                 replica.ticked(true);
                 ticked.add(replica);
                 replica.keepInMemory(tailShare());
+            } else if (!replica.isTicked() && replica.renewsAtRest()) {
+                renewing.add(replica);
             }
         }
         acting.clear();
@@ -307,9 +327,25 @@ public final class NodeLoop extends Worker {
         } else if (!timed.isEmpty()) {
             return Math.max(0, Math.min(timedNanos - nowNanos, nextTickNanos - nowNanos));
         }
-        return ticked.isEmpty()
-                ? beats.isIdle() ? Long.MAX_VALUE : Math.max(0, lookedNanos + lookNanos - nowNanos)
-                : Math.max(0, nextTickNanos - nowNanos);
+        return Math.max(0, ticked.isEmpty() ? restNanos() : nextTickNanos - nowNanos);
+    }
+
+    /** Returns for how long the loop may sleep while all groups rest. */
+    private long restNanos() {
+        long forBeats = beats.isIdle() ? Long.MAX_VALUE : lookedNanos + lookNanos - nowNanos;
+        return renewing.isEmpty() ? forBeats : Math.min(forBeats, renewalDueNanos - nowNanos);
+    }
+
+    private void renew() {
+        renewalDueNanos = nowNanos + renewalNanos;
+        for (Iterator<Member> each = renewing.iterator(); each.hasNext(); ) {
+            Member replica = each.next();
+            if (replica.isTicked() || !replica.renewsAtRest()) {
+                each.remove();
+            } else {
+                replica.tick();
+            }
+        }
     }
 
     private void observe() {

@@ -7,7 +7,7 @@ package dev.handover.replication.internal.threads;
  * thread-safe.
  */
 final class TickRotation {
-    /** Lists up to this length are visited completely. Elections never rest, so their ticks cost all the time. */
+    /** Lists up to this length are visited completely. */
     static final int AT_ONCE = 8;
 
     /** Number of times within which each member is visited. */

@@ -29,6 +29,7 @@ class BatchingTest {
     private long waitedNanos;
     private int batches;
     private boolean syncs = true;
+    private long commit = COMMIT;
 
     /** Runs for a second. Each answered caller returns within this time, or never if it is 0. */
     private void run(long returnNanos) {
@@ -55,7 +56,7 @@ class BatchingTest {
         lastIndex += waiting.size();
         batching.sent();
         batching.appended(waiting.size(), lastIndex, now);
-        underWay.add(new Batch(lastIndex, now + COMMIT, waiting.size()));
+        underWay.add(new Batch(lastIndex, now + commit, waiting.size()));
         waiting.forEach(since -> waitedNanos += now - since);
         waiting.clear();
         batches++;
@@ -64,6 +65,7 @@ class BatchingTest {
     @Test
     void shouldLetOnlyManyCallersWaitWithoutSyncs() {
         syncs = false;
+        commit = Distance.FAR_NANOS - STEP;
         arrivals.addAll(List.of(0L, 100_000L, 200_000L));
         run(200_000);
         assertThat(waitedNanos).isZero();
@@ -73,6 +75,41 @@ class BatchingTest {
         long before = lastIndex;
         run(200_000);
         assertThat((lastIndex - before) / batches).isGreaterThanOrEqualTo(3);
+    }
+
+    @Test
+    void shouldKeepSeveralBatchesOnTheirWayToDistantMembers() {
+        syncs = false;
+        commit = 2_000_000;
+        for (long at = 0; at < 1_000_000_000; at += 100_000) {
+            arrivals.add(at);
+        }
+
+        run(0);
+
+        assertThat(batching.isFar()).isTrue();
+        assertThat(waitedNanos / lastIndex).as("only until the first commit").isLessThan(STEP);
+    }
+
+    @Test
+    void shouldNotTakeBusyProcessorsOrSyncsForDistance() {
+        arrivals.add(0L);
+        commit = 2_000_000;
+        run(200_000);
+        assertThat(batching.isFar()).isFalse();
+
+        syncs = false;
+        commit = 100_000;
+        run(200_000);
+        commit = 2_000_000;
+        run(200_000);
+        assertThat(batching.isFar()).isFalse();
+
+        for (int window = 0; window < 2; window++) {
+            now += Distance.WINDOW_NANOS;
+            run(200_000);
+        }
+        assertThat(batching.isFar()).as("no commit is quick any more").isTrue();
     }
 
     @Test
