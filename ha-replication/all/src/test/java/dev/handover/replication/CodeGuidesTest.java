@@ -73,7 +73,7 @@ class CodeGuidesTest {
         }
         assertThat(wrong).isEmpty();
         assertThat(rules)
-                .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, 32)
+                .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, 33)
                         .mapToObj(rule -> "R" + rule)
                         .toList());
     }

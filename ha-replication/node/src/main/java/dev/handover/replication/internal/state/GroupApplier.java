@@ -440,6 +440,11 @@ public final class GroupApplier {
             position = new SnapshotPosition(last.index(), last.epoch(), last.timestamp());
             appliedIndex = last.index();
         }
+        endBatch(answers, results, replies, bytes);
+    }
+
+    /** Shows the new state to readers, and answers all callers. */
+    private void endBatch(Answers answers, List<byte[]> results, Map<NodeId, List<Reply>> replies, long bytes) {
         boolean isWhole = !failed;
         readableIndex = isWhole ? appliedIndex : -1;
         send(replies);
