@@ -126,6 +126,8 @@ public final class ReplicaLog {
             tailBytes -= tail.get(tailHead).size();
             tailHead++;
         }
+        tail.subList(0, tailHead).clear();
+        tailHead = 0;
         effects.add(new Effect.CompactLog(nextWrite(), firstIndex));
     }
 
