@@ -102,7 +102,7 @@ final class DatabaseNode implements DatabaseInstance {
 
     @Override
     public String cached(long number) {
-        count(); // brings this copy up to date
+        shared.transaction().get(shared.map("entries"), "any"); // brings the whole copy up to date, not only a key
         return cache.get(key(number), String.class);
     }
 

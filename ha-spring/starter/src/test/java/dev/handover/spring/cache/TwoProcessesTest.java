@@ -55,7 +55,7 @@ class TwoProcessesTest {
         }
 
         String answer(String line) {
-            shared.counter("any").get(); // brings this copy up to date
+            shared.transaction().get(shared.map("any"), "any"); // brings the whole copy up to date, not only a key
             return call(cache, line);
         }
 
