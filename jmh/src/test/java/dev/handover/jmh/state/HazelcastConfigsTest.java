@@ -14,7 +14,8 @@ class HazelcastConfigsTest {
     /** Starts no member. */
     @Test
     void shouldUseNothingButLoopback() {
-        Config config = HazelcastConfigs.onLoopback(new Place(1, List.of(17000, 17001, 17002), Path.of("unused")));
+        Config config =
+                HazelcastConfigs.onLoopback(new Place(1, List.of(17000, 17001, 17002, 17003), Path.of("unused")));
         HazelcastProperties properties = new HazelcastProperties(config);
         JoinConfig join = config.getNetworkConfig().getJoin();
 
