@@ -41,7 +41,9 @@ public final class PostgresServer implements Server {
             Directories.delete(data);
             throw new IOException("initdb has failed; see " + log);
         }
-        process = start(programs.resolve("postgres"), "-h", Ports.HOST, "-p", Integer.toString(port), "-k", "");
+        // Six instances with 16 threads already exceed the default of 100 connections.
+        process = start(
+                programs.resolve("postgres"), "-h", Ports.HOST, "-p", Integer.toString(port), "-k", "", "-N", "400");
     }
 
     /** Returns the JDBC URL of the server at this port. */
