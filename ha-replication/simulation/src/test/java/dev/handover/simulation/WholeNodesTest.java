@@ -3,6 +3,7 @@ package dev.handover.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Repetitions;
+import dev.handover.archive.internal.database.ArchiveTable;
 import dev.handover.simulation.Runs.Result;
 import dev.handover.testkit.internal.database.SimulatedDatabase;
 import java.time.Duration;
@@ -68,6 +69,24 @@ class WholeNodesTest {
         });
 
         assertThat(result.failure()).isNull();
+    }
+
+    /** D6: with a short store lease, the bound ends before a statement that hangs has timed out. */
+    @Test
+    void shouldGiveWayAsSoonAsASilentArchiveHoldsCommands() {
+        Procedure silentForTheLeader = world -> {
+            world.sleep(Outages.ARCHIVE_RECOVERY_MILLIS);
+            Instance leader = world.anyLeader();
+            world.platform.database.lock(ArchiveTable.NAME, process -> process == leader.process);
+            world.sleep(16_000);
+            world.awaitService(Duration.ofSeconds(2), "the bound of 15 s");
+            world.platform.database.unlock(ArchiveTable.NAME);
+            world.sleep(Outages.ARCHIVE_RECOVERY_MILLIS);
+        };
+        World world = new World(-115, silentForTheLeader, Plan::withoutFaults);
+        world.platform.lease = Duration.ofSeconds(8);
+
+        assertThat(Runs.run(-115, world).failure()).isNull();
     }
 
     private static void run(long first, long seeds) {

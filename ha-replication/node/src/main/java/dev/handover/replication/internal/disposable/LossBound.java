@@ -178,8 +178,13 @@ final class LossBound {
         }
     }
 
+    /** The archive's status reports a silent store later than the shortest bound ends. */
     private String problem() {
-        return archive.status(replica.group()).map(ArchiveStatus::problem).orElse("");
+        String reported =
+                archive.status(replica.group()).map(ArchiveStatus::problem).orElse("");
+        return reported.isEmpty() && progress.isStoreAway()
+                ? "it has not answered for some seconds. Check this node's connection, and locks on the table"
+                : reported;
     }
 
     /** Only members follow the archive's progress. */
