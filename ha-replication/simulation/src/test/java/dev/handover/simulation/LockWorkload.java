@@ -22,6 +22,9 @@ final class LockWorkload implements Workload {
     /** A call of {@code isValid} that begins after the end of the lease still asks the group for a second. */
     private static final long MOMENT_NANOS = Duration.ofMillis(1200).toNanos();
 
+    /** No call of {@code isValid} waits for longer than a whole lease. */
+    private static final Duration LEASE = Duration.ofSeconds(8);
+
     private static final String CROWDED = "crowded";
 
     private static final class Owner {
@@ -214,6 +217,11 @@ final class LockWorkload implements Workload {
         Outcome<Boolean> valid = owner.instance.call("isValid", lock::isValid);
         owner.checksSinceNanos = Long.MAX_VALUE;
         world.check(valid.succeeded(), () -> "isValid() has thrown " + valid.failure());
+        long tookNanos = valid.endedNanos() - valid.beganNanos();
+        world.check(
+                tookNanos < owner.instance.machine.atMost(LEASE).toNanos() + MOMENT_NANOS
+                        || owner.instance.wasPausedSince(valid.beganNanos()),
+                () -> "isValid() of " + owner + " has waited for " + Duration.ofNanos(tookNanos));
         world.check(next == null || !Boolean.TRUE.equals(valid.value()), () -> owner + " is valid after " + next);
         world.check(
                 Boolean.TRUE.equals(valid.value()) || !world.mustServe(owner.instance, owner.askedNanos),
