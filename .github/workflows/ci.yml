@@ -9,9 +9,13 @@ permissions:
   contents: read
 jobs:
   test:
-    name: ${{ github.event_name == 'schedule' && 'nightly' || 'test' }}
+    name: ${{ github.event_name == 'schedule' && matrix.stages || 'test' }}
+    strategy:
+      fail-fast: false
+      matrix: # the long tier needs the whole time limit of a job
+        stages: ${{ fromJSON(github.event_name == 'schedule' && '["long", "newer-jdk matrix mutations adoption"]' || '["default"]') }}
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ github.event_name == 'schedule' && 300 || 90 }}
+    timeout-minutes: ${{ github.event_name == 'schedule' && 360 || 90 }}
     container:
       image: debian:12
       options: --privileged --init -v /dev:/dev # network namespaces and loop devices
@@ -27,11 +31,11 @@ jobs:
         env:
           CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
       - if: github.event_name == 'schedule'
-        run: CI_LIMIT_SECONDS=17400 .ci/run newer-jdk matrix long mutations adoption
+        run: CI_LIMIT_SECONDS=21000 .ci/run ${{ matrix.stages }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: reports
+          name: reports-${{ strategy.job-index }}
           path: "**/target/*-reports"
   kubernetes:
     if: github.event_name == 'schedule'

@@ -81,5 +81,11 @@
         <argLine>-XX:+UseSerialGC -Xmn256m ${handover.test.options}</argLine>
       </properties>
     </profile>
+    <profile>
+      <id>long</id>
+      <properties>
+        <argLine>-XX:+UseSerialGC -Xmn256m ${handover.test.options}</argLine>
+      </properties>
+    </profile>
   </profiles>
 </project>

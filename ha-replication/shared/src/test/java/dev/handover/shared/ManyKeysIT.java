@@ -16,12 +16,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Measures many keys of a rate limit, on a node with a disk and the quota of a heap of 1 GiB. */
 @Timeout(600)
+@Tag(Repetitions.TAG)
 class ManyKeysIT {
     private static final int KEYS = Repetitions.of(100_000, 1_000_000);
     private static final long MIB = 1 << 20;
