@@ -269,7 +269,7 @@ abstract class NodeSettings {
     }
 
     /**
-     * Sets the longest pause between two messages of a leader; default a tenth of {@link #failureTimeout}. Too
+     * Sets the longest pause between two messages of a leader whose group is not idle; default a tenth of {@link #failureTimeout}. Too
      * small: unnecessary messages; too big: see {@link #failureTimeout}.
      */
     public HaNode.Builder heartbeat(Duration value) {
