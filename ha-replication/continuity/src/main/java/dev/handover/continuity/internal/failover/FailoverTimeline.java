@@ -8,6 +8,7 @@ import dev.handover.event.HaEvent.TakeOver;
 import dev.handover.event.HaEvent.TakeOverStep;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,9 @@ public final class FailoverTimeline {
     private static final String STOPS = " stops";
     /** A connection that broke longer before the suspicion is unrelated to it. */
     private static final long BROKEN_BEFORE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** A leader that is not suspected again within this time has outlived the suspicion. */
+    private static final long OUTLIVED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final EpochStart led;
     private final @Nullable Long afterNanos;
@@ -32,15 +36,18 @@ public final class FailoverTimeline {
      *
      * @param steps steps of this node in the group, in order
      * @param afterNanos when the previous leadership was seen; null if this process did not see it
+     * @param keptLeader whether one leader has led from the first epoch to the second one
      */
-    FailoverTimeline(EpochStart led, List<TakeOver> steps, @Nullable Long afterNanos) {
+    FailoverTimeline(
+            EpochStart led, List<TakeOver> steps, @Nullable Long afterNanos, BiPredicate<Long, Long> keptLeader) {
         this.led = led;
         this.afterNanos = afterNanos;
         TakeOver first = null;
         TakeOver last = null;
         TakeOver leading = null;
         TakeOver ready = null;
-        for (TakeOver step : steps) {
+        for (int i = 0; i < steps.size(); i++) {
+            TakeOver step = steps.get(i);
             boolean wins = step.step() == TakeOverStep.WON;
             if (leading != null) {
                 if (wins || step.step() == TakeOverStep.SERVING) {
@@ -54,7 +61,10 @@ public final class FailoverTimeline {
             } else if (step.step() == TakeOverStep.SUSPECTED) {
                 first = first == null ? step : first;
                 last = step;
-            } else if (step.step() == TakeOverStep.LOST && last != null && step.epoch() <= last.epoch()) {
+            } else if (step.step() == TakeOverStep.LOST
+                    && last != null
+                    && (step.epoch() <= last.epoch()
+                            || keptLeader.test(last.epoch(), step.epoch()) && isCalmAfter(steps, i))) {
                 first = null; // the suspicion was wrong
                 last = null;
             }
@@ -63,6 +73,16 @@ public final class FailoverTimeline {
         lastSuspicion = last;
         won = leading;
         serving = ready;
+    }
+
+    /** A later epoch alone does not show that its leader lives: it may have been stored just before the failure. */
+    private boolean isCalmAfter(List<TakeOver> steps, int index) {
+        long untilNanos = led.seenNanos();
+        if (index + 1 < steps.size()) {
+            TakeOver next = steps.get(index + 1);
+            untilNanos += Math.min(0, next.nanos() - noticedAfterNanos(next, null) - untilNanos);
+        }
+        return untilNanos - steps.get(index).nanos() > OUTLIVED_NANOS;
     }
 
     /** Returns whether this node is the new leader. */

@@ -114,8 +114,8 @@ public final class LeaderHistory {
         for (int i = 0; i < all.size(); i++) {
             EpochStart led = all.get(i);
             EpochStart next = i + 1 < all.size() ? all.get(i + 1) : null;
-            FailoverTimeline seen =
-                    new FailoverTimeline(led, List.copyOf(steps), previous == null ? null : previous.seenNanos());
+            FailoverTimeline seen = new FailoverTimeline(
+                    led, List.copyOf(steps), previous == null ? null : previous.seenNanos(), this::keptLeader);
             NodeId to = seen.isOwn() ? self : leader(led, next);
             NodeId from = led.from() != null ? led.from() : previous == null ? null : leader(previous, led);
             boolean open = to == null && next == null;
@@ -142,6 +142,15 @@ public final class LeaderHistory {
         }
         due.addAll(found.subList(0, ready));
         return wait;
+    }
+
+    private boolean keptLeader(long fromEpoch, long toEpoch) {
+        Map.Entry<Long, LeaderSeen> first = leaders.floorEntry(fromEpoch);
+        Long seenEpoch = leaders.ceilingKey(toEpoch); // a replica does not see every configuration
+        return first != null
+                && seenEpoch != null
+                && leaders.subMap(fromEpoch, false, seenEpoch, true).values().stream()
+                        .allMatch(new LeaderSeen(first.getValue().node(), false)::equals);
     }
 
     /** Returns whether this is one of many replacements, which would push the failovers out of the trail. */

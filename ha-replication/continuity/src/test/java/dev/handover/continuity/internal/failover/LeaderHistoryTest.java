@@ -1,0 +1,92 @@
+package dev.handover.continuity.internal.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.handover.GroupId;
+import dev.handover.NodeId;
+import dev.handover.continuity.internal.audit.AuditTrail;
+import dev.handover.continuity.internal.audit.Failover;
+import dev.handover.continuity.internal.availability.AvailabilityFile;
+import dev.handover.continuity.internal.availability.AvailabilityProbe;
+import dev.handover.event.HaEvent.TakeOver;
+import dev.handover.event.HaEvent.TakeOverStep;
+import dev.handover.internal.Environment;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** When a failover begins, if node b has suspected the leader a before, and has lost to a later epoch. */
+class LeaderHistoryTest {
+    private static final GroupId GROUP = GroupId.of("shared");
+    private static final NodeId A = NodeId.of("a");
+    private static final NodeId B = NodeId.of("b");
+    private static final NodeId C = NodeId.of("c");
+    private static final String SILENT = "nothing was heard from the leader for 2000 ms";
+    private static final long MILLI = 1_000_000;
+
+    @TempDir
+    Path directory;
+
+    private final LeaderHistory history = new LeaderHistory(GROUP, B, true);
+
+    @BeforeEach
+    void suspectAndLose() {
+        history.leads(4, A, "added [b/1]");
+        step(2000, TakeOverStep.SUSPECTED, 4, SILENT);
+        step(2100, TakeOverStep.LOST, 6, "");
+    }
+
+    @Test
+    void shouldForgetASuspicionThatTheLeaderHasOutlived() {
+        history.leads(6, A, "added [c/1]");
+        step(37_000, TakeOverStep.SUSPECTED, 6, "a refuses connections: its process is gone");
+
+        assertThat(failover(37_100, A, B).measured().servingMicros()).isEqualTo(100_000);
+    }
+
+    @Test
+    void shouldNotMeasureALaterFailoverThatItHasNotNoticed() {
+        history.leads(6, A, "added [c/1]");
+
+        assertThat(failover(37_100, A, C).measured()).isNull();
+    }
+
+    @Test
+    void shouldKeepTheSuspicionIfTheLeaderStaysSilent() {
+        history.leads(6, A, "added [c/1]");
+        step(4100, TakeOverStep.SUSPECTED, 6, SILENT);
+
+        assertThat(failover(4200, A, B).measured().servingMicros()).isEqualTo(4_200_000);
+    }
+
+    @Test
+    void shouldKeepTheSuspicionIfTheWinnerNeverServes() {
+        history.leads(6, C, "take-over from a/1");
+        step(37_000, TakeOverStep.SUSPECTED, 6, SILENT);
+
+        assertThat(failover(37_100, C, B).measured().servingMicros()).isEqualTo(37_100_000);
+    }
+
+    private void step(long millis, TakeOverStep step, long epoch, String detail) {
+        history.stepped(new TakeOver(Instant.ofEpochMilli(millis), B, GROUP, step, epoch, millis * MILLI, detail));
+    }
+
+    private Failover failover(long millis, NodeId from, NodeId to) {
+        String reason = "take-over from " + from + "/1";
+        history.leads(7, to, reason);
+        history.led(new EpochStart(new Failover.Identity(GROUP, 7, millis), 10, 9, reason, millis * MILLI));
+        PeerConnections peers = new PeerConnections();
+        peers.connected(from);
+        AvailabilityFile file = new AvailabilityFile(Environment.SYSTEM, B, directory);
+        AvailabilityProbe reads = new AvailabilityProbe(Environment.SYSTEM, group -> null, Duration.ofSeconds(1), file);
+        List<Failover> due = new ArrayList<>();
+        history.collect(AuditTrail.begin(0), peers, reads, (millis + 5000) * MILLI, due);
+        assertThat(due).hasSize(1);
+        return due.get(0);
+    }
+}
