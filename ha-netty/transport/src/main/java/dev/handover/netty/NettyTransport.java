@@ -22,6 +22,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -213,7 +214,7 @@ public final class NettyTransport implements Transport, Expiring {
                 local,
                 backend,
                 tls == null ? "" : ", TLS",
-                address);
+                NetUtil.toSocketAddressString(address.getHostString(), address.getPort()));
     }
 
     private IOException cannotListen(NodeId self, InetSocketAddress listening, Throwable cause) {
