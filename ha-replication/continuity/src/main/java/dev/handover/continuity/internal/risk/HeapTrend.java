@@ -66,12 +66,21 @@ public final class HeapTrend {
         double room = Math.max(0, FULL * max - floor);
         String amount = RiskText.bytes(floor) + " of " + RiskText.bytes(max) + " are in use";
         return growth(room, floor >= NEARLY_FULL * max)
-                .map(growth -> floor - alive > TOLERANCE * max
+                .map(growth -> floor - alive - confirmedRise() > TOLERANCE * max
                         ? unknown(amount, growth.timeFor(room))
                         : leak(
                                 growth.hoursFor(room) <= DAY_HOURS ? Risk.Severity.CRITICAL : Risk.Severity.WARNING,
                                 "after collections, " + amount + ", and it only grows. The heap is full in "
                                         + growth.timeFor(room)));
+    }
+
+    /** Returns the growth since the first of the last collections, as far as each later one has shown its share. */
+    private long confirmedRise() {
+        long least = left[next] == 0 ? 0 : Long.MAX_VALUE;
+        for (int i = next + 1; i < next + COLLECTIONS; i++) {
+            least = Math.min(least, left[i % COLLECTIONS] - left[(i - 1) % COLLECTIONS]);
+        }
+        return Math.max(0, least) * (COLLECTIONS - 1);
     }
 
     private Optional<Growth> growth(double room, boolean nearlyFull) {

@@ -46,6 +46,13 @@ class HeapTrendTest {
                 .endsWith(Risk.Severity.CRITICAL);
     }
 
+    @Test
+    void shouldReportALeakThatGrowsMuchBetweenCollections() {
+        List<Risk> risks = risks(3 * HOUR, minute -> 0.5 + minute / 450.0, minute -> minute % 25 == 0);
+
+        assertThat(risks).extracting(Risk::severity).containsOnly(Risk.Severity.CRITICAL);
+    }
+
     /** The collection marks at the peak, for two minutes, and frees the garbage in the third. */
     @Test
     void shouldNotWarnOfGarbageThatFillsTheHeapBetweenRareCollections() {
