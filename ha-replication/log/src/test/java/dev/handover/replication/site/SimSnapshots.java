@@ -115,7 +115,7 @@ final class SimSnapshots implements Excerpts.Files {
 
     private void offered(SnapshotInfo info) {
         if (isCompleting) {
-            if (info.equals(receiving)) {
+            if (info.equals(disk.partial)) { // not if a leader of this site has sent it, who alone learns the outcome
                 answer(info, info.bytes(), SnapshotAnswer.GO_ON);
             }
             return;
