@@ -141,8 +141,8 @@ final class FollowerRole {
     }
 
     void tick() {
-        if (answerOwed || acknowledged < matched && state.log.durableIndex() >= matched) {
-            acknowledge(); // the last of several writes, if no message has arrived after it
+        if (answerOwed || holdsAllUnacknowledged()) {
+            acknowledge();
         }
         if (suspected && !suspicionDated) {
             suspicionDated = true;
@@ -343,12 +343,16 @@ final class FollowerRole {
     void persisted() {
         if (missingIndex > 0 && leader != null) {
             mismatch(leader.node(), missingIndex, missingEpoch);
-        } else if (acknowledgementDue) {
+        } else if (acknowledgementDue || holdsAllUnacknowledged()) {
             acknowledge();
-            // the answer to the next message, or the next tick, acknowledges the rest
+            // the rest is acknowledged after the next message, or when all of it is durable
             acknowledgementDue = !state.epochIsDurable();
         }
         commitDirectly();
+    }
+
+    private boolean holdsAllUnacknowledged() {
+        return acknowledged < matched && state.log.durableIndex() >= matched;
     }
 
     /** R33: the leader or another follower has acknowledged entries to this one. */
