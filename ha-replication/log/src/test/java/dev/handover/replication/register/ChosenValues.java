@@ -59,8 +59,8 @@ public final class ChosenValues {
         }
         Register before = one == null ? null : history.get(one.version());
         if (before != null && before.content() != one.content()) {
-            throw new IllegalStateException(
-                    "version " + one.version() + " of " + name + " was chosen as " + before + ", and is now " + one);
+            throw new IllegalStateException("version " + one.version() + " of " + name + " was chosen as "
+                    + before.ballot() + ", and is now " + one.ballot());
         }
         chosen.forEach(value -> history.put(value.version(), value));
         return List.copyOf(chosen);
