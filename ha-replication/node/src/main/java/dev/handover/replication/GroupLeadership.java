@@ -37,8 +37,8 @@ import org.slf4j.Logger;
  * <p><b>With a {@linkplain #patience patience}</b>, the other in-sync replicas pledge not to begin the job for that
  * time, and renew this continually. The leadership is valid for four fifths of it, without a message, so a slow replica
  * does not disturb it. After a transfer, the next leader waits until this one's tasks have returned, for at most the
- * patience. The pledges are also renewed while the group is idle. The next two paragraphs apply without a patience, and while an in-sync replica
- * gives no pledge because it has none, is disconnected, or runs an earlier release.
+ * patience. The pledges are also renewed while the group is idle. The next two paragraphs apply without a patience,
+ * and while an in-sync replica gives no pledge because it has none, is disconnected, or runs an earlier release.
  *
  * <p>{@link Leadership.Leading#isValid()} makes a linearizable read each time (R16): every other in-sync replica
  * confirms this leader in its epoch. With {@link HaNode.Builder#readLeases}, the lease confirms it without a message.

@@ -269,8 +269,8 @@ abstract class NodeSettings {
     }
 
     /**
-     * Sets the longest pause between two messages of a leader whose group is not idle; default a tenth of {@link #failureTimeout}. Too
-     * small: unnecessary messages; too big: see {@link #failureTimeout}.
+     * Sets the longest pause between two messages of a leader whose group is not idle; default a tenth of
+     * {@link #failureTimeout}. Too small: unnecessary messages; too big: see {@link #failureTimeout}.
      */
     public HaNode.Builder heartbeat(Duration value) {
         heartbeat = value;

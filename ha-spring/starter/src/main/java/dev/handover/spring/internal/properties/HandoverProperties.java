@@ -90,7 +90,8 @@ import org.springframework.util.unit.DataSize;
  * @param jobPatience How long the instance that runs a job may be silent before another one begins the job, and how
  *     long a stop waits for an interrupted job. The end of a process is noticed at once. With 0,
  *     handover.failure-timeout applies. Default: 10s without a data directory, otherwise 0.
- * @param heartbeat Longest time between two messages of a leader, unless its group is idle. Default: a tenth of handover.failure-timeout.
+ * @param heartbeat Longest time between two messages of a leader, unless its group is idle. Default: a tenth of
+ *     handover.failure-timeout.
  * @param readLeases How long the leader may answer linearizable reads without asking the other replicas. This relies on
  *     clocks. See docs/guides/commands-and-reads.md#read-leases. Default: 200ms for the shared state of disposable
  *     instances, otherwise off.
