@@ -58,7 +58,12 @@ public final class RegisterCluster {
         return list != null
                 && (list.number() > 1 && next.size() > 1 || isComplete())
                 && (next.size() > 1 || setting.containsAll(next))
-                && list.seats().stream().anyMatch(seat -> next.contains(seat.node()));
+                && list.seats().stream().anyMatch(seat -> next.contains(seat.node()) && knowsAList(seat.node()));
+    }
+
+    /** A node that has lost its file gets a seat before it learns of it, and is a new node until then. */
+    private boolean knowsAList(NodeId node) {
+        return nodes.get(node).disk().newest() != null;
     }
 
     /** Whether the voters of the setting have all that was stored, and no other list can come. */
