@@ -141,8 +141,8 @@ final class FollowerRole {
     }
 
     void tick() {
-        if (answerOwed || holdsAllUnacknowledged()) {
-            acknowledge();
+        if (answerOwed || acknowledged < matched && state.log.durableIndex() >= matched) {
+            acknowledge(); // the last of several writes, if no message has arrived after it
         }
         if (suspected && !suspicionDated) {
             suspicionDated = true;
@@ -343,16 +343,12 @@ final class FollowerRole {
     void persisted() {
         if (missingIndex > 0 && leader != null) {
             mismatch(leader.node(), missingIndex, missingEpoch);
-        } else if (acknowledgementDue || holdsAllUnacknowledged()) {
+        } else if (acknowledgementDue) {
             acknowledge();
-            // the rest is acknowledged after the next message, or when all of it is durable
+            // the answer to the next message, or the next tick, acknowledges the rest
             acknowledgementDue = !state.epochIsDurable();
         }
         commitDirectly();
-    }
-
-    private boolean holdsAllUnacknowledged() {
-        return acknowledged < matched && state.log.durableIndex() >= matched;
     }
 
     /** R33: the leader or another follower has acknowledged entries to this one. */

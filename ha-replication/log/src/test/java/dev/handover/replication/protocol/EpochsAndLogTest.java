@@ -111,10 +111,10 @@ class EpochsAndLogTest {
         bench.step(new Event.Persisted(writes.get(writes.size() - 2).writeId()));
         bench.step(new Event.Persisted(writes.get(writes.size() - 1).writeId()));
         assertThat(bench.sent(Message.Ack.class))
-                .as("no commit waits for a tick")
-                .containsExactly(new Message.Ack(2, 4, 0), new Message.Ack(2, 5, 0));
+                .as("one answer for several writes")
+                .containsExactly(new Message.Ack(2, 4, 0));
         bench.tick(5);
-        assertThat(bench.sent(Message.Ack.class)).hasSize(2);
+        assertThat(bench.sent(Message.Ack.class)).contains(new Message.Ack(2, 5, 0));
     }
 
     @Test
