@@ -16,6 +16,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class FollowerRole {
     private static final UUID NO_LINEAGE = new UUID(0, 0);
+    /**
+     * The last of overlapping writes is acknowledged at once if it has at most this many entries. More entries mean
+     * many callers: their next entries follow soon, and one acknowledgement for both keeps the batches large.
+     */
+    private static final int FEW_ENTRIES = 8;
 
     private final ReplicaState state;
     private final ConfigurationAgent agent;
@@ -141,8 +146,8 @@ final class FollowerRole {
     }
 
     void tick() {
-        if (answerOwed || acknowledged < matched && state.log.durableIndex() >= matched) {
-            acknowledge(); // the last of several writes, if no message has arrived after it
+        if (answerOwed || holdsAllUnacknowledged()) {
+            acknowledge();
         }
         if (suspected && !suspicionDated) {
             suspicionDated = true;
@@ -343,12 +348,16 @@ final class FollowerRole {
     void persisted() {
         if (missingIndex > 0 && leader != null) {
             mismatch(leader.node(), missingIndex, missingEpoch);
-        } else if (acknowledgementDue) {
+        } else if (acknowledgementDue || holdsAllUnacknowledged() && matched - acknowledged <= FEW_ENTRIES) {
             acknowledge();
-            // the answer to the next message, or the next tick, acknowledges the rest
+            // the rest is acknowledged after the next message or tick, or once it is durable if it has few entries
             acknowledgementDue = !state.epochIsDurable();
         }
         commitDirectly();
+    }
+
+    private boolean holdsAllUnacknowledged() {
+        return acknowledged < matched && state.log.durableIndex() >= matched;
     }
 
     /** R33: the leader or another follower has acknowledged entries to this one. */

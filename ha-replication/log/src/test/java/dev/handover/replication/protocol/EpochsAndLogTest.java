@@ -111,10 +111,25 @@ class EpochsAndLogTest {
         bench.step(new Event.Persisted(writes.get(writes.size() - 2).writeId()));
         bench.step(new Event.Persisted(writes.get(writes.size() - 1).writeId()));
         assertThat(bench.sent(Message.Ack.class))
-                .as("one answer for several writes")
-                .containsExactly(new Message.Ack(2, 4, 0));
+                .as("no commit waits for a tick")
+                .containsExactly(new Message.Ack(2, 4, 0), new Message.Ack(2, 5, 0));
         bench.tick(5);
-        assertThat(bench.sent(Message.Ack.class)).contains(new Message.Ack(2, 5, 0));
+        assertThat(bench.sent(Message.Ack.class)).hasSize(2);
+    }
+
+    @Test
+    void shouldLetALargeOverlappingWriteWaitForTheNextAcknowledgementOrTick() { // R4
+        CoreBench bench = CoreBench.member(B, configuration(2, A, A, B), 3);
+        for (int index = 4; index <= 13; index++) {
+            bench.receive(A, append(2, index - 1, index == 4 ? 1 : 2, 3, entry(index, 2)));
+        }
+        List<Effect.Write> writes = bench.all(Effect.Write.class);
+        bench.forget();
+        bench.step(new Event.Persisted(writes.get(writes.size() - 10).writeId()));
+        bench.step(new Event.Persisted(writes.get(writes.size() - 1).writeId()));
+        assertThat(bench.sent(Message.Ack.class)).containsExactly(new Message.Ack(2, 4, 0));
+        bench.tick(5);
+        assertThat(bench.sent(Message.Ack.class)).contains(new Message.Ack(2, 13, 0));
     }
 
     @Test
