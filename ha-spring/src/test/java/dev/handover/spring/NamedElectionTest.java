@@ -14,6 +14,7 @@ import dev.handover.spring.internal.actuator.Boot4Health;
 import dev.handover.spring.internal.actuator.GroupsHealth;
 import dev.handover.spring.internal.zookeeper.LocalZooKeeper;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -175,9 +176,12 @@ class NamedElectionTest {
             assertThat(health.health().getDetails().get("leaderless"))
                     .asString()
                     .contains("start node old", "handover.store=database");
-            assertThat(context.getBean(ApplicationAvailability.class).getReadinessState())
-                    .as("an ordered start must get to the instance that is awaited")
-                    .isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
+            ApplicationAvailability availability = context.getBean(ApplicationAvailability.class);
+            Await.until( // health reads the status, while readiness follows an event about it
+                    "it is ready, so that an ordered start gets to the instance that is awaited",
+                    Duration.ofSeconds(10), // after a minute, it would be ready anyway
+                    () -> availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC);
+            assertThat(health.health().getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
         });
     }
 }
