@@ -52,14 +52,17 @@ abstract class InnoDbFaults extends ServerFaults {
         DatabaseStore store = open(pool(2));
         awaitCount(store);
         ArchiveStore archive = archive(direct);
-        archive.list("", "");
+        assertThat(upload(archive, "stored").get()).isTrue();
         TestServer.execute(direct, "SET GLOBAL read_only = ON");
         try {
             assertRefused(store.registers().read("g/orders"), "read-only", "primary server");
+            assertThatThrownBy(() -> archive.list("stored", "")).hasMessageContaining("read-only");
+            assertThatThrownBy(() -> archive.list("absent", "")).hasMessageContaining("read-only");
             assertThatThrownBy(upload(archive, "a")::get).hasMessageContaining("read-only");
             assertThatThrownBy(() -> archive.list("", "")).hasMessageContaining("read-only");
             try (ArchiveStore ofTool = new DatabaseArchiveStore(new JdbcSource(direct), "shop", true)) {
                 assertThat(ofTool.list("b", "").items()).isEmpty();
+                assertThat(ofTool.list("stored", "").items()).hasSize(1);
             }
         } finally {
             TestServer.execute(direct, "SET GLOBAL read_only = OFF");

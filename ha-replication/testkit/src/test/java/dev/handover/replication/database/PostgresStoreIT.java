@@ -151,6 +151,7 @@ class PostgresStoreIT {
             List<String> rollbacks = new CopyOnWriteArrayList<>();
             store.registers().watchRollbacks(rollbacks::add);
             awaitCount(store);
+            assertThat(upload(archive(direct), "stored").get()).isTrue();
             try (Server standby = new Server("standby")) {
                 program("pg_basebackup", "-D", standby.data, "-h", "127.0.0.1", "-p", "" + primary.port, "-U", "test")
                         .with("--checkpoint=fast", "--no-sync")
@@ -158,6 +159,9 @@ class PostgresStoreIT {
                 Files.createFile(Path.of(standby.data, "standby.signal")); // it follows no server, so it falls behind
                 standby.start();
                 awaitCount(store);
+                ArchiveStore behind = archive(standby.dataSource(database, "test"));
+                assertThatThrownBy(() -> behind.list("stored", "")).hasMessageContaining("read-only");
+                assertThatThrownBy(() -> behind.list("absent", "")).hasMessageContaining("read-only");
 
                 moving.setPortNumbers(new int[] {standby.port});
                 TestServer.execute(

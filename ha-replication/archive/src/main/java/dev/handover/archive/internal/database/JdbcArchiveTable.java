@@ -94,7 +94,8 @@ public final class JdbcArchiveTable implements ArchiveTable {
     @Override
     public @Nullable Part select(String name) throws DatabaseException {
         List<Part> found = query(
-                "SELECT upload, part, object_bytes, content FROM " + table + " WHERE cluster_name = ? AND name = ?",
+                "upload, part, object_bytes, content",
+                " FROM " + table + " WHERE cluster_name = ? AND name = ?",
                 row -> new Part(name, row.getLong(1), row.getInt(2), row.getLong(3), row.getBytes(4)),
                 cluster,
                 name);
@@ -104,7 +105,8 @@ public final class JdbcArchiveTable implements ArchiveTable {
     @Override
     public List<Item> list(String from, String before, int limit) throws DatabaseException {
         return query(
-                "SELECT name, object_bytes" + range(limit),
+                "name, object_bytes",
+                range(limit),
                 row -> new Item(Objects.requireNonNull(dialect.getName(row, 1)), row.getLong(2)),
                 cluster,
                 from,
@@ -114,7 +116,8 @@ public final class JdbcArchiveTable implements ArchiveTable {
     @Override
     public List<Part> selectAll(String from, String before, int limit) throws DatabaseException {
         return query(
-                "SELECT name, upload, part, object_bytes, content" + range(limit),
+                "name, upload, part, object_bytes, content",
+                range(limit),
                 row -> new Part(
                         Objects.requireNonNull(dialect.getName(row, 1)),
                         row.getLong(2),
@@ -172,7 +175,8 @@ public final class JdbcArchiveTable implements ArchiveTable {
     @Override
     public List<Leftover> leftovers(String before, long ageMillis) throws DatabaseException {
         return query(
-                "SELECT upload, MIN(part), MAX(part) FROM " + table + " WHERE cluster_name = ? AND upload <> 0"
+                "upload, MIN(part), MAX(part)",
+                " FROM " + table + " WHERE cluster_name = ? AND upload <> 0"
                         + " GROUP BY upload HAVING MIN(name) >= ? AND MAX(written_millis) <= " + dialect.nowMillis()
                         + " - ?",
                 row -> new Leftover(row.getLong(1), row.getInt(2) == 0, row.getInt(3)),
@@ -185,16 +189,22 @@ public final class JdbcArchiveTable implements ArchiveTable {
         return " WHERE " + dialect.writeSettings() + " AND cluster_name = ? AND ";
     }
 
-    private <T> List<T> query(String sql, Reader<T> reader, Object... parameters) throws DatabaseException {
+    /** Each row says whether its server is read-only, so only an empty result needs a second statement for that. */
+    private <T> List<T> query(String columns, String from, Reader<T> reader, Object... parameters)
+            throws DatabaseException {
+        String sql =
+                "SELECT " + columns + ", CASE WHEN " + dialect.isReadOnly() + " THEN 1 ELSE 0 END AS refuses" + from;
         try (PreparedStatement statement = connection.query(sql)) {
             bind(statement, parameters);
             List<T> all = new ArrayList<>();
+            boolean isReadOnly = false;
             try (ResultSet found = statement.executeQuery()) {
                 while (found.next()) {
                     all.add(reader.read(found));
+                    isReadOnly |= found.getInt("refuses") != 0;
                 }
             }
-            if (!readsStandbys && connection.isReadOnly()) {
+            if (!readsStandbys && (all.isEmpty() ? connection.isReadOnly() : isReadOnly)) {
                 throw SqlErrors.readOnly();
             }
             return all;
