@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.Repetitions;
+import dev.handover.Role;
 import dev.handover.disposable.Ledger.Entry;
 import dev.handover.harness.Network;
 import dev.handover.harness.Program;
@@ -348,17 +349,28 @@ class DisposableInstancesIT {
         Pod leader = pods.leader(STATE);
         Pod client =
                 pods.running().stream().filter(pod -> pod != leader).findFirst().orElseThrow();
-        medianWrite(client); // warms up
-        double few = medianWrite(client);
+        medianWrite(client, Role.FOLLOWER); // warms up
+        double few = medianWrite(client, Role.FOLLOWER);
         int count = Repetitions.of(4, 12);
-        List<Pod> added = pods.add(count - 3);
-        medianWrite(client);
-        double many = medianWrite(client);
+        List<Pod> added = new ArrayList<>();
+        while (pods.running().size() < count) { // JVMs that start together starve the in-sync replicas
+            pods.pause(Workload.IDLE);
+            added.addAll(pods.add(1));
+        }
+        medianWrite(client, Role.FOLLOWER);
+        double many = medianWrite(client, Role.FOLLOWER);
+        figure("p50 of a write on a standby: %.2f ms", medianWrite(added.get(added.size() - 1), Role.STANDBY));
         int seconds = Repetitions.of(2, 60);
         pods.pause(Workload.USUAL_PAUSE_MILLIS);
         double statements = postgres.countStatements(() -> keepRunning(seconds)) / (double) seconds / count;
+        if (FULL) { // tells the cost of serving standbys from the cost of sharing processors with them
+            added.forEach(Pod::lowerPriority);
+            figure(
+                    "p50 of a write beside standbys of the lowest priority: %.2f ms",
+                    medianWrite(client, Role.FOLLOWER));
+        }
         pods.stop(added);
-        few = Math.min(few, medianWrite(client));
+        few = Math.min(few, medianWrite(client, Role.FOLLOWER));
         figure("p50 of a write: %.2f ms with 3, %.2f ms with %d, ratio %.2f", few, many, count, many / few);
         figure("%.2f statements a second for each of %d instances", statements, count);
         checkNothingFailedOrLost();
@@ -367,11 +379,14 @@ class DisposableInstancesIT {
     }
 
     /** Returns the median of the writes of one pod, in milliseconds, while the others make no calls. */
-    private double medianWrite(Pod client) {
+    private double medianWrite(Pod client, Role role) {
         pods.pause(Workload.IDLE);
         client.ask("pause 2");
         int before = client.writes().size();
         awaitWrites(client, Repetitions.of(30, 3000));
+        if (FULL) {
+            assertThat(client.ask("role")).as("the role that was measured").isEqualTo(role.name());
+        }
         List<Entry> writes = client.writes();
         return median(writes.subList(before, writes.size()).stream()
                 .map(Entry::millis)

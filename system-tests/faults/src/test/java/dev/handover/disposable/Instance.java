@@ -90,6 +90,7 @@ public final class Instance {
     private Object answer(String[] command) throws Exception {
         return switch (command[0]) {
             case "leads" -> status(GroupId.of(command[1])).role().leads();
+            case "role" -> status(STATE).role();
             case "unsettled" -> unsettled(STATE, command[1]) + unsettled(JOB, command[1]);
             case "live" -> OpsModel.of(node).health().live().get().ok();
             case "store" -> readsStore();
