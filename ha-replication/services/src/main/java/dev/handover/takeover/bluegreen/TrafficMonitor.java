@@ -1,6 +1,7 @@
 package dev.handover.takeover.bluegreen;
 
 import dev.handover.internal.Environment;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
@@ -8,12 +9,17 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the requests of an instance, for the comparison of two versions. The application calls {@link #record} at the
- * end of each request. The last two minutes are kept. Any number of threads may use it, and it has no locks.
+ * Counts the work of an instance, for the comparison of two versions. The application reports the end of each request,
+ * message and run of a job. Only successes are timed. Any number of threads may use it.
+ *
+ * <p>Each <em>signal</em>, such as a route or a job, is also compared by itself. Its name must be the same in both
+ * versions, and must not contain ids. Beyond 400 routes and listeners and 100 jobs, signals are not compared separately.
  */
 public final class TrafficMonitor {
     private static final long SLICE_NANOS = 250_000_000L;
     private static final int KEPT = 4 * 120;
+    /** Number of latencies in the second half of the bake time from which the first half is left out. */
+    private static final int ENOUGH = 200;
 
     /** The source of {@link #nanoTime}; null if the application has chosen the clock. */
     private volatile @Nullable Environment environment;
@@ -22,6 +28,8 @@ public final class TrafficMonitor {
     private volatile long origin;
     private final AtomicReferenceArray<@Nullable Slice> slices = new AtomicReferenceArray<>(KEPT);
     private volatile Begun begun;
+    private volatile SignalCounters signals;
+    private final EarlyLatencies early = new EarlyLatencies();
 
     /** Creates a monitor with the monotonic clock of the node that it is used with. */
     public TrafficMonitor() {
@@ -33,7 +41,8 @@ public final class TrafficMonitor {
     public TrafficMonitor(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         origin = nanoTime.getAsLong();
-        begun = new Begun(origin, 0);
+        begun = new Begun(origin, 0, 0);
+        signals = new SignalCounters(origin);
     }
 
     /** Starts again with the clock of a node, unless it has that one already or the application has chosen one. */
@@ -42,6 +51,7 @@ public final class TrafficMonitor {
             environment = next;
             nanoTime = next::nanoTime;
             origin = next.nanoTime();
+            signals = new SignalCounters(origin);
             mark(0);
             for (int place = 0; place < KEPT; place++) {
                 slices.set(place, null);
@@ -53,21 +63,23 @@ public final class TrafficMonitor {
         private final LongAdder errors = new LongAdder();
         private final AtomicIntegerArray latencies = new AtomicIntegerArray(TrafficSample.BUCKETS);
 
-        void count(long nanos, boolean failed) {
-            latencies.incrementAndGet(TrafficSample.bucket(nanos));
+        void count(int bucket, boolean failed) {
             if (failed) {
                 errors.increment();
+            } else {
+                latencies.incrementAndGet(bucket);
             }
         }
 
         TrafficSample sample(int openBreakers) {
-            long requests = 0;
+            long failures = errors.sum();
+            long requests = failures;
             long[] counts = new long[TrafficSample.BUCKETS];
             for (int bucket = 0; bucket < counts.length; bucket++) {
                 counts[bucket] = latencies.get(bucket);
                 requests += counts[bucket];
             }
-            return new TrafficSample(requests, errors.sum(), counts, openBreakers);
+            return new TrafficSample(requests, failures, counts, openBreakers);
         }
     }
 
@@ -86,27 +98,29 @@ public final class TrafficMonitor {
     private static final class Begun {
         final long sinceNanos;
         final long timedSinceNanos;
-        final Counts timed = new Counts();
+        final long lateSinceNanos;
         final Counts untimed = new Counts();
+        final Counts timed = new Counts();
+        final Counts late = new Counts();
 
-        Begun(long sinceNanos, long settlingNanos) {
+        Begun(long sinceNanos, long settlingNanos, long halfNanos) {
             this.sinceNanos = sinceNanos;
             timedSinceNanos = sinceNanos + settlingNanos;
+            lateSinceNanos = sinceNanos + halfNanos;
         }
 
-        void count(long beganNanos, long nanos, boolean failed) {
-            if (beganNanos - sinceNanos >= 0) {
-                (beganNanos - timedSinceNanos >= 0 ? timed : untimed).count(nanos, failed);
-            }
+        Counts at(long beganNanos) {
+            return beganNanos - timedSinceNanos < 0 ? untimed : beganNanos - lateSinceNanos < 0 ? timed : late;
         }
 
         TrafficSample sample(int openBreakers) {
-            TrafficSample settled = timed.sample(openBreakers);
-            TrafficSample first = untimed.sample(0);
+            TrafficSample latest = late.sample(0);
+            TrafficSample settled = timed.sample(0).plus(latest);
+            TrafficSample all = untimed.sample(0).plus(settled);
             return new TrafficSample(
-                    settled.requests() + first.requests(),
-                    settled.errors() + first.errors(),
-                    settled.latencies(),
+                    all.requests(),
+                    all.errors(),
+                    (latest.timed() >= ENOUGH ? latest : settled).latencies(),
                     openBreakers);
         }
     }
@@ -118,8 +132,56 @@ public final class TrafficMonitor {
      * @param failed whether it failed because of an error of the service; an intended refusal is not a failure
      */
     public void record(long nanos, boolean failed) {
+        record(Signals.UNROUTED, nanos, failed);
+    }
+
+    /** Records the end of a request or message, for the whole service and for a signal such as {@code listener mail}. */
+    public void record(String signal, long nanos, boolean failed) {
+        count(signal, nanos, failed ? Outcomes.Kind.FAILED : Outcomes.Kind.SUCCEEDED);
+    }
+
+    /**
+     * Records an HTTP response. A status from 500 is a failure. One from 400 is a refusal, and so is a redirect without
+     * a route. Refusals count against a version only if they replace successes.
+     *
+     * @param route method and pattern, such as {@code GET /orders/{id}}; null if the request has reached none
+     */
+    public void recordResponse(@Nullable String route, long nanos, int status) {
+        boolean redirect = status >= 300 && status != 304;
+        Outcomes.Kind kind;
+        if (status >= 500) {
+            kind = Outcomes.Kind.FAILED;
+        } else if (status >= 400 || (redirect && route == null)) {
+            kind = Outcomes.Kind.REFUSED;
+        } else {
+            kind = redirect ? Outcomes.Kind.REDIRECTED : Outcomes.Kind.SUCCEEDED;
+        }
+        count(route == null ? Signals.UNROUTED : route, nanos, kind);
+    }
+
+    /** Records the end of a run as the signal {@code job NAME}. It does not count as a request. */
+    public void recordRun(String job, boolean failed) {
+        signals.count(Signals.JOB + job, failed ? Outcomes.Kind.FAILED : Outcomes.Kind.SUCCEEDED);
+    }
+
+    private void count(String signal, long nanos, Outcomes.Kind kind) {
         long now = nanoTime.getAsLong();
-        begun.count(now - nanos, nanos, failed);
+        Begun marked = begun;
+        boolean afterMark = now - nanos - marked.sinceNanos >= 0;
+        if (afterMark) {
+            signals.count(signal, kind);
+        }
+        if (kind == Outcomes.Kind.REFUSED) {
+            return;
+        }
+        boolean failed = kind == Outcomes.Kind.FAILED;
+        int bucket = TrafficSample.bucket(nanos);
+        if (afterMark) {
+            marked.at(now - nanos).count(bucket, failed);
+        }
+        if (!failed) {
+            early.count(bucket);
+        }
         long number = number(now);
         int place = (int) (number % KEPT);
         Slice slice = slices.get(place);
@@ -127,7 +189,7 @@ public final class TrafficMonitor {
             Slice fresh = new Slice(number);
             slice = slices.compareAndSet(place, slice, fresh) ? fresh : slices.get(place);
         }
-        slice.count(nanos, failed);
+        slice.count(bucket, failed);
     }
 
     /**
@@ -138,7 +200,37 @@ public final class TrafficMonitor {
      *     version
      */
     void mark(long settlingNanos) {
-        begun = new Begun(nanoTime.getAsLong(), settlingNanos);
+        mark(settlingNanos, settlingNanos);
+    }
+
+    /** @param halfNanos how long latencies are left out as soon as there are enough later ones */
+    void mark(long settlingNanos, long halfNanos) {
+        begun = new Begun(nanoTime.getAsLong(), settlingNanos, halfNanos);
+        signals.mark(signal -> !Signals.isJob(signal));
+    }
+
+    /** Starts the count of runs from 0. A job can run as soon as its colour is live, before the bake time. */
+    void markJobs() {
+        signals.mark(Signals::isJob);
+    }
+
+    void tick() {
+        signals.tick(nanoTime.getAsLong());
+    }
+
+    Signals baseline() {
+        return signals.baseline(nanoTime.getAsLong(), early.age(), early.stages());
+    }
+
+    /** Returns the baseline with the outcomes since the marks. */
+    Signals signalsSinceMark(Signals baseline, List<String> ignored) {
+        return new Signals(
+                baseline.before(),
+                baseline.beforeMillis(),
+                signals.sinceMark(),
+                ignored,
+                early.age(),
+                baseline.early());
     }
 
     /** Returns the completed requests that began after the last {@link #mark}, or all without one. */

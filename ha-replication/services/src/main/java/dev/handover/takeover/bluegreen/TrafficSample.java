@@ -7,8 +7,8 @@ import java.util.Arrays;
  * The requests to one version in a period. Latencies are counted in buckets that are a fifth wide (four to an octave of
  * microseconds), so that samples of several instances can be added.
  *
- * @param requests number of requests that ended; larger than the number of latencies if the first requests of a version
- *     are not timed
+ * @param requests number of requests that succeeded or failed, without refusals. Failures and the first requests of a
+ *     version have no latency
  * @param errors number of failed requests
  * @param latencies counts by bucket; the array is not copied and must not be changed
  * @param openBreakers number of circuit breakers that were open at the end

@@ -86,7 +86,7 @@ class TrafficTest {
         TrafficSample since = monitor.sinceMark(0);
         assertThat(since.requests()).isEqualTo(40);
         assertThat(since.errors()).isEqualTo(5);
-        assertThat(since.timed()).isEqualTo(30);
+        assertThat(since.timed()).as("only successes are timed").isEqualTo(29);
         assertThat(since.latency(1)).isBetween(Duration.ofMillis(20), Duration.ofMillis(24));
         assertThat(TrafficSample.decode(since.encode())).isEqualTo(since);
     }
