@@ -89,7 +89,8 @@
     <handover.test.tier>first</handover.test.tier>
     <handover.matrix>windows | spring-versions | ensembles | old-releases</handover.matrix>
     <handover.test.groups/>
-    <handover.test.excluded>system,long,mutation,${handover.matrix}</handover.test.excluded>
+    <handover.other.tiers>system,long,mutation,${handover.matrix}</handover.other.tiers>
+    <handover.test.excluded>slow,${handover.other.tiers}</handover.test.excluded>
     <handover.it.skip>true</handover.it.skip>
     <handover.it.groups/>
     <handover.it.excluded>long,${handover.matrix}</handover.it.excluded>
@@ -97,8 +98,10 @@
     <!-- The tiers that need other programs check them in the phase validate. -->
     <handover.prerequisites.phase>none</handover.prerequisites.phase>
     <skipPrerequisites>false</skipPrerequisites>
-    <!-- See the profile checks. -->
-    <spotless.check.skip>true</spotless.check.skip>
+    <!-- Leaves out the runnable jars of examples and benchmarks. Only the tiers that do not start them set it. -->
+    <handover.pack.skip>false</handover.pack.skip>
+    <spring-boot.aot.skip>${handover.pack.skip}</spring-boot.aot.skip>
+    <spring-boot.repackage.skip>${handover.pack.skip}</spring-boot.repackage.skip>
   </properties>
 
   <dependencyManagement>
@@ -383,6 +386,15 @@
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-testCompile</id>
+              <configuration>
+                <proc>none</proc>
+                <annotationProcessorPaths combine.self="override"/>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -588,13 +600,6 @@
             <endWithNewline/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -604,10 +609,10 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.1.0</version>
-        <inherited>false</inherited>
         <executions>
           <execution>
             <id>prerequisites</id>
+            <inherited>false</inherited>
             <phase>${handover.prerequisites.phase}</phase>
             <goals>
               <goal>run</goal>
@@ -643,6 +648,21 @@
       <modules>
         <module>system-tests</module>
       </modules>
+      <properties>
+        <handover.pack.skip>true</handover.pack.skip>
+      </properties>
+    </profile>
+    <!-- -DskipTests packs everything. A later profile overrides the properties of an earlier one. -->
+    <profile>
+      <id>packed</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+        </property>
+      </activation>
+      <properties>
+        <handover.pack.skip>false</handover.pack.skip>
+      </properties>
     </profile>
     <!-- What published artifacts have besides; ./release uses it. -->
     <profile>
@@ -677,21 +697,82 @@
         </plugins>
       </build>
     </profile>
-    <!-- Formatting, warnings, Error Prone, NullAway and Javadoc. They only check, and each newer JDK warns of more or is not
-         known to them: so with Java 17 alone. Every other JDK makes the same classes without them, in half the time, and so do
-         -Dmaven.test.skip=true and -DskipTests. -->
+    <!-- mvn verify -Pchecks: formatting, warnings, Error Prone, NullAway, Javadoc, and the tests with the tag Tier.SLOW. -->
     <profile>
       <id>checks</id>
-      <activation>
-        <jdk>17</jdk>
-        <property>
-          <name>!maven.test.skip</name>
-        </property>
-      </activation>
       <properties>
-        <spotless.check.skip>false</spotless.check.skip>
+        <handover.test.groups>slow</handover.test.groups>
+        <handover.test.excluded>${handover.other.tiers}</handover.test.excluded>
+        <handover.pack.skip>true</handover.pack.skip>
       </properties>
       <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>house-rules</id>
+                <configuration>
+                  <rules>
+                    <requireJavaVersion>
+                      <version>[17,18)</version>
+                      <message>The static checks need Java 17, because newer JDKs have other warnings. Set JAVA_HOME, or run only the tests with -Pwith-slow.</message>
+                    </requireJavaVersion>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- The compiler skips classes that are up to date, even if they were compiled without the checks. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>delete-unchecked-classes</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <delete>
+                      <fileset dir="${project.build.directory}" includes="classes/**/*.class test-classes/**/*.class">
+                        <depend targetdir="${project.build.directory}" granularity="0">
+                          <mergemapper to="checked"/>
+                        </depend>
+                      </fileset>
+                    </delete>
+                  </target>
+                </configuration>
+              </execution>
+              <execution>
+                <id>mark-classes-as-checked</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <touch file="${project.build.directory}/checked" verbose="false"/>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
         <pluginManagement>
           <plugins>
             <plugin>
@@ -730,8 +811,6 @@
                     <!-- This compiler loads Error Prone once. As a plugin of javac, it is loaded anew for each module, which
                          takes seconds; but only the plugin can use NullAway. -->
                     <compilerId>javac-with-errorprone</compilerId>
-                    <proc>none</proc>
-                    <annotationProcessorPaths combine.self="override"/>
                     <compilerArgs combine.self="override">
                       <arg>-parameters</arg>
                       <arg>-Xlint:all,-processing,-classfile,-deprecation</arg> <!-- what is deprecated is tested, too -->
@@ -763,46 +842,18 @@
         </pluginManagement>
       </build>
     </profile>
-    <!-- Takes the profile checks back for -DskipTests, because a profile can depend on only one property. -->
+    <!-- The first tier together with the slow tests. -Dtest activates it, so that a test that is named also runs. -->
     <profile>
-      <id>unchecked</id>
+      <id>with-slow</id>
       <activation>
         <property>
-          <name>skipTests</name>
-          <value>true</value>
+          <name>test</name>
         </property>
       </activation>
       <properties>
-        <spotless.check.skip>true</spotless.check.skip>
+        <handover.test.groups/>
+        <handover.test.excluded>${handover.other.tiers}</handover.test.excluded>
       </properties>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <failOnWarning>false</failOnWarning>
-                <compilerArgs combine.self="override">
-                  <arg>-parameters</arg>
-                  <arg>-XDstringConcat=inline</arg>
-                </compilerArgs>
-              </configuration>
-              <executions>
-                <execution>
-                  <id>default-testCompile</id>
-                  <configuration>
-                    <compilerId>javac</compilerId>
-                    <compilerArgs combine.self="override">
-                      <arg>-parameters</arg>
-                    </compilerArgs>
-                  </configuration>
-                </execution>
-              </executions>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
     </profile>
     <!-- mvn verify -Psystem: the classes named *IT, and the tests with the tag Tier.SYSTEM. -->
     <profile>
@@ -814,7 +865,7 @@
         <handover.test.forks>${handover.test.jvms}</handover.test.forks>
         <handover.test.excluded>long,mutation,${handover.matrix}</handover.test.excluded>
         <handover.it.skip>${skipTests}</handover.it.skip>
-        <spotless.check.skip>true</spotless.check.skip>
+        <handover.pack.skip>false</handover.pack.skip>
       </properties>
     </profile>
     <!-- Another name for the profile system. -->
@@ -827,7 +878,7 @@
         <handover.test.forks>${handover.test.jvms}</handover.test.forks>
         <handover.test.excluded>long,mutation,${handover.matrix}</handover.test.excluded>
         <handover.it.skip>${skipTests}</handover.it.skip>
-        <spotless.check.skip>true</spotless.check.skip>
+        <handover.pack.skip>false</handover.pack.skip>
       </properties>
     </profile>
     <!-- mvn verify -Pmatrix [-Dhandover.test.groups=TAG]: system tests with other platforms, versions and releases. -->
@@ -842,10 +893,10 @@
         <handover.it.skip>${skipTests}</handover.it.skip>
         <handover.it.groups>${handover.test.groups}</handover.it.groups>
         <handover.it.excluded>long</handover.it.excluded>
-        <spotless.check.skip>true</spotless.check.skip>
+        <handover.pack.skip>false</handover.pack.skip>
       </properties>
     </profile>
-    <!-- mvn verify -Plong: the first tier with fresh seeds, all repetitions, and the tests with the tag Tier.LONG. -->
+    <!-- mvn verify -Plong: the first tier and the slow tests with fresh seeds, all repetitions, and the tests with the tag Tier.LONG. -->
     <profile>
       <id>long</id>
       <properties>
@@ -854,11 +905,11 @@
         <handover.it.skip>${skipTests}</handover.it.skip>
         <handover.it.groups>long | repeated</handover.it.groups>
         <handover.it.excluded/>
-        <handover.test.groups>long | repeated | sampled | none()</handover.test.groups>
+        <handover.test.groups>long | repeated | sampled | (slow &amp; !system) | none()</handover.test.groups>
         <handover.test.forks>${handover.test.jvms}</handover.test.forks>
         <handover.test.excluded/>
         <handover.test.long>true</handover.test.long>
-        <spotless.check.skip>true</spotless.check.skip>
+        <handover.pack.skip>false</handover.pack.skip>
         <handover.test.processors>-1</handover.test.processors> <!-- some of these tests measure milliseconds -->
       </properties>
     </profile>
@@ -870,7 +921,6 @@
         <handover.test.excluded/>
         <handover.test.long>true</handover.test.long>
         <argLine/>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
     <!-- mvn verify -Psoak [-Dhandover.soak.seconds=N]: SoakIT alone, for so long. -->
@@ -882,6 +932,7 @@
         <handover.test.tier>long</handover.test.tier>
         <handover.it.skip>false</handover.it.skip>
         <handover.it.excluded/>
+        <handover.pack.skip>false</handover.pack.skip>
         <it.test>SoakIT,DisposableSoakIT</it.test>
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>

@@ -220,6 +220,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <skip>${handover.pack.skip}</skip>
               <outputDirectory>${project.build.directory}/libraries</outputDirectory>
             </configuration>
           </execution>
@@ -230,6 +231,7 @@
               <goal>copy</goal>
             </goals>
             <configuration>
+              <skip>${handover.pack.skip}</skip>
               <outputDirectory>${project.build.directory}/hazelcast</outputDirectory>
               <artifactItems>
                 <artifactItem>

@@ -1,4 +1,4 @@
-# Runs the same script as every other machine that tests this project, and the long tests each night.
+# Runs the same script as every other machine that tests this project, with one job for each stage.
 name: CI
 on:
   push:
@@ -8,38 +8,61 @@ on:
 permissions:
   contents: read
 jobs:
-  test:
-    name: ${{ github.event_name == 'schedule' && matrix.stages || 'test' }}
+  plan:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    outputs:
+      stages: ${{ steps.list.outputs.stages }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - id: list
+        env:
+          CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+        run: |
+          stages="long newer-jdk matrix mutations adoption"
+          [ "$GITHUB_EVENT_NAME" = schedule ] || stages=$(.ci/run --list)
+          echo "stages=[\"${stages// /\",\"}\"]" >> "$GITHUB_OUTPUT"
+  stage:
+    name: ${{ matrix.stage }}
+    needs: plan
     strategy:
       fail-fast: false
-      matrix: # the long tier needs the whole time limit of a job
-        stages: ${{ fromJSON(github.event_name == 'schedule' && '["long", "newer-jdk matrix mutations adoption"]' || '["default"]') }}
+      matrix:
+        stage: ${{ fromJSON(needs.plan.outputs.stages) }}
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ github.event_name == 'schedule' && 360 || 90 }}
     container:
       image: debian:12
       options: --privileged --init -v /dev:/dev # network namespaces and loop devices
     steps:
-      - run: apt-get update -q && apt-get install -q -y --no-install-recommends git ca-certificates bzip2
+      - run: apt-get update -q && apt-get install -q -y --no-install-recommends git ca-certificates bzip2 zstd
       - uses: actions/checkout@v4
-        with:
-          fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: mamba-org/setup-micromamba@v2
-      - if: github.event_name != 'schedule'
-        run: .ci/run
+      - uses: actions/cache@v4
+        with:
+          path: /root/.m2/repository # Java ignores the HOME that the runner sets
+          key: maven-${{ matrix.stage }}-${{ hashFiles('**/pom.xml') }}
+          restore-keys: |
+            maven-${{ matrix.stage }}-
+            maven-
+      - run: .ci/run ${{ matrix.stage }}
         env:
-          CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
-      - if: github.event_name == 'schedule'
-        run: CI_LIMIT_SECONDS=21000 .ci/run ${{ matrix.stages }}
+          CI_LIMIT_SECONDS: ${{ github.event_name == 'schedule' && 21000 || 5100 }}
+      - name: Keep this build's artifacts out of the cache
+        run: rm -rf /root/.m2/repository/dev/handover
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: reports-${{ strategy.job-index }}
+          name: reports-${{ matrix.stage }}
           path: "**/target/*-reports"
+  # Hosted runners have only cgroup v2. Set the repository variable KUBERNETES_RUNNER to the label of your own runner,
+  # with Debian 12, root and cgroup v1. Without it, the job is skipped.
   kubernetes:
-    if: github.event_name == 'schedule'
-    runs-on: [self-hosted, cgroup-v1] # Debian 12, as root. Hosted runners have only cgroup v2
+    if: github.event_name == 'schedule' && vars.KUBERNETES_RUNNER != ''
+    runs-on: ${{ vars.KUBERNETES_RUNNER }}
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4

@@ -1,7 +1,9 @@
 package dev.handover;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Tier.SLOW)
 class ArchitectureTest {
     @Test
     void shouldKeepTheRulesOfTheHouse() {

@@ -11,8 +11,10 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Tier.SLOW)
 class CommonPoolTest {
     @SuppressWarnings("unused")
     private static final class Uses extends CompletableFuture<String> {

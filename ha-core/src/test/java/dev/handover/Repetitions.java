@@ -8,7 +8,7 @@ public final class Repetitions {
 
     public static final String TAG = "repeated";
 
-    /** The tag of a test that runs in all three tiers, and calls {@link #of(int, int, int)}. */
+    /** The tag of a test that runs in all three tiers, with a {@link SeedRange} or {@link SampledTries}. */
     public static final String SAMPLED = "sampled";
 
     private Repetitions() {}

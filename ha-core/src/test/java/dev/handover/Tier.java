@@ -18,6 +18,9 @@ package dev.handover;
  */
 public final class Tier {
 
+    /** Runs with {@code -Pchecks}, or when {@code -Dtest} names it: needs only a JDK, but takes seconds. */
+    public static final String SLOW = "slow";
+
     /** Runs with {@code -Psystem}: needs more than a JDK, or waits for real timers for seconds. */
     public static final String SYSTEM = "system";
 
@@ -43,7 +46,7 @@ public final class Tier {
         return "matrix".equals(System.getProperty("handover.test.tier"));
     }
 
-    /** Returns whether Maven runs the first tier. Returns false in an IDE, where any test can run. */
+    /** Returns whether Maven runs the first tier or the slow tests. Returns false in an IDE. */
     public static boolean isFirst() {
         return "first".equals(System.getProperty("handover.test.tier"));
     }

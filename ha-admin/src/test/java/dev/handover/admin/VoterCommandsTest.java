@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands against nodes that keep the configuration themselves. */
 @Timeout(180)
+@Tag(Tier.SLOW)
 class VoterCommandsTest {
     private static final String RUNBOOK = "operations/runbook.md";
     private static final GroupId GROUP = GroupId.of("g");

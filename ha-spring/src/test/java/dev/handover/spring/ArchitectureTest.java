@@ -9,6 +9,7 @@ import dev.handover.Tier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Tier.SLOW)
 class ArchitectureTest {
     /** The classes of all three artifacts. */
     static final JavaClasses CLASSES = HouseRules.classesOf("dev.handover.spring");

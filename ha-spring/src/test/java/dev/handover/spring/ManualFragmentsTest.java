@@ -8,6 +8,7 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ProjectFiles;
+import dev.handover.Tier;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>For a new block, declare its free variables in {@link #GIVEN}, and say in {@link #CHECKS} what it must do. If it
  * has a test of its own, name that in {@link #READERS}.
  */
+@Tag(Tier.SLOW)
 class ManualFragmentsTest {
     private static final Pattern FENCED = Pattern.compile("(?s)```java\n(.*?)```");
     /** An indented block is Java if each line ends a statement. */

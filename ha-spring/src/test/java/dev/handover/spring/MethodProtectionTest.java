@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.handover.Await;
+import dev.handover.Tier;
 import dev.handover.fencing.FencingGuard;
 import dev.handover.fencing.InMemoryFence;
 import dev.handover.guard.Guard;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -42,6 +44,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 /** An annotation that would do nothing ends the start, in applications as Spring Boot starts them. */
 @Timeout(60)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag(Tier.SLOW)
 class MethodProtectionTest {
     private static final AtomicInteger RUNS = new AtomicInteger();
 

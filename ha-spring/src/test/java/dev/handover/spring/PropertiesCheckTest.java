@@ -28,6 +28,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** Wrong spellings of the configuration are refused with key, value and remedy; all right ones mean the same. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag(Tier.SLOW)
 class PropertiesCheckTest {
     @TempDir
     Path directory;

@@ -49,6 +49,7 @@ import org.springframework.context.event.EventListener;
 
 /** Applications that inject {@link SharedState}, and those that do not. */
 @Timeout(120)
+@Tag(Tier.SLOW)
 class SharedStateBeanTest {
     private static final GroupId SHARED = GroupId.of("shared");
 

@@ -2,10 +2,12 @@ package dev.handover.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Tier;
 import dev.handover.replication.HaNode;
 import dev.handover.spring.internal.properties.InvalidPropertyException;
 import java.nio.file.Path;
 import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +16,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** {@code handover.store} beside other properties and beans. */
+@Tag(Tier.SLOW)
 class StorePropertyTest {
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(

@@ -2,6 +2,7 @@ package dev.handover.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Tier;
 import dev.handover.guard.Guard;
 import dev.handover.replication.StateMachine;
 import dev.handover.shared.SharedState;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -31,6 +33,7 @@ import org.springframework.core.env.MapPropertySource;
 
 /** White space around a value, and a name that matches nothing, are noticed. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag(Tier.SLOW)
 class TypingErrorsTest {
     @TempDir
     Path directory;

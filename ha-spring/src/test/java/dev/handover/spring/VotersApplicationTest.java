@@ -52,6 +52,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 
 /** Applications whose instances keep the configuration themselves. */
 @Timeout(120)
+@Tag(Tier.SLOW)
 class VotersApplicationTest {
     private static final String THREE = "--handover.voters=a=memory:97,b=memory:98,c=memory:99";
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.replication.InMemoryConfigurationStore;
 import dev.handover.spring.internal.lifecycle.ManagedLog;
@@ -15,12 +16,14 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Classes that wrap an interface of Handover pass on all its methods: a default method that is forgotten would hide
  * what the wrapped object does.
  */
+@Tag(Tier.SLOW)
 class WrappersTest {
     private static final String HANDOVER = "dev.handover.";
 

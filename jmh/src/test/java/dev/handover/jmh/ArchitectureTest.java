@@ -8,6 +8,7 @@ import dev.handover.Tier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Tier.SLOW)
 class ArchitectureTest {
     private final JavaClasses classes = HouseRules.ownClasses();
 

@@ -52,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Blue-green switches, pauses and drains over the operations port, and on its page. */
 @Timeout(120)
+@Tag(Tier.SLOW)
 class OpsActionsTest {
     private static final String TOKEN = "0123456789abcdef";
     private static final Path CHROMIUM = Path.of("/usr/bin/chromium");

@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /** Who is let in, who is not, and what both are told. */
 @Timeout(60)
+@Tag(Tier.SLOW)
 class HandshakeTest {
     private static final NodeId S = NodeId.of("s");
 

@@ -1,11 +1,14 @@
 package dev.handover.netty;
 
 import dev.handover.HouseRules;
+import dev.handover.Tier;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@link HouseRules#checkLinksNothing}. */
+@Tag(Tier.SLOW)
 class TakeOverPathTest {
     private static final Map<String, List<String>> PATH = Map.of(
             "dev.handover.netty.GuardedListener", List.of("disconnected", "refused"),

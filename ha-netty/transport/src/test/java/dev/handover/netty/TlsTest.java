@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who is let in with TLS, who is not, and what is said. */
 @Timeout(60)
+@Tag(Tier.SLOW)
 class TlsTest {
     @TempDir
     private static Path directory;

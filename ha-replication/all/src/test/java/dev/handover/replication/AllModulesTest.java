@@ -7,10 +7,13 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import dev.handover.HouseRules;
+import dev.handover.Tier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rules of the architecture, checked on all modules of the replicated log together. */
+@Tag(Tier.SLOW)
 class AllModulesTest {
     /** The node, its settings, the classes that attach other modules to it, and the recovery of stopped nodes. */
     private static final String MAY_KNOW_EXTENSIONS = "dev\\.handover\\.replication\\."

@@ -70,6 +70,14 @@ class BuildScriptsTest {
     }
 
     @Test
+    void shouldAlwaysRunTheChecksAndCompileWithThemFirst() throws IOException {
+        Program.Result result = runCi("checks", "", 1);
+
+        assertThat(result.exitCode()).as(result.output()).isEqualTo(1);
+        assertThat(summary(result)).containsSubsequence("checks: FAILED", "first: passed", "system: passed");
+    }
+
+    @Test
     void shouldAddTheNightlyStagesWhoseFilesHaveChanged() throws IOException {
         Program.of("git", "init").in(project).succeed();
         for (String file : List.of("pom.xml", "examples/src/WindowsIT.java")) {

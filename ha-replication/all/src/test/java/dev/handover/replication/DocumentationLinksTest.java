@@ -3,6 +3,7 @@ package dev.handover.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.ProjectFiles;
+import dev.handover.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,12 +17,14 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Every relative link in the documentation leads to a file that exists, and to a heading that exists in it.
  */
+@Tag(Tier.SLOW)
 class DocumentationLinksTest {
     private static final Path ROOT = ProjectFiles.ROOT;
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)(?: \"[^\"]*\")?\\)");

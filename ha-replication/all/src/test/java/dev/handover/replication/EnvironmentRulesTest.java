@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import dev.handover.HouseRules;
 import dev.handover.SystemCalls;
+import dev.handover.Tier;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node and all that builds on it must run in a simulation, and therefore use nothing but its environment. */
+@Tag(Tier.SLOW)
 class EnvironmentRulesTest {
 
     private static final Pattern SIMULATED = Pattern.compile(

@@ -10,6 +10,7 @@ import com.sun.source.util.SourcePositions;
 import com.sun.source.util.TreeScanner;
 import com.sun.source.util.Trees;
 import dev.handover.ProjectFiles;
+import dev.handover.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,9 +21,11 @@ import java.util.TreeMap;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Methods and lines of the libraries are short enough to be read at once. */
+@Tag(Tier.SLOW)
 class ReadableSourcesTest {
     private static final List<String> LIBRARIES =
             List.of("ha-core", "ha-election", "ha-replication", "ha-netty", "ha-spring");

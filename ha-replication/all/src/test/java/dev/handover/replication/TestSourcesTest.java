@@ -3,6 +3,7 @@ package dev.handover.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.ProjectFiles;
+import dev.handover.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,9 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The tests of all modules keep the rules of docs/internals/testing.md. */
+@Tag(Tier.SLOW)
 class TestSourcesTest {
 
     /** What runs or waits outside of a simulation, by its replacement. */

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.continuity.internal.audit.AuditRecord;
 import dev.handover.continuity.internal.audit.AuditTrail;
 import dev.handover.continuity.internal.audit.Failover;
@@ -94,7 +94,7 @@ class EvidenceCheckTest {
      * Each of them names the first record concerned: a changed character, a removed, moved or repeated record, a cut.
      */
     @Test
-    @Tag(Repetitions.SAMPLED)
+    @Tag(Tier.SLOW)
     void shouldNameTheFirstRecordOfEachEdit() {
         Random random = new Random(SEED);
         AuditTrail trail = trail(RECORDS, key);
@@ -102,7 +102,7 @@ class EvidenceCheckTest {
         List<String> whole = trail.export().lines().toList();
         assertThat(EvidenceCheck.of(trail.export(), checkpoint, keys).finding()).isEmpty();
 
-        for (int edit = 0; edit < Repetitions.of(120, 1000, 1000); edit++) {
+        for (int edit = 0; edit < 1000; edit++) {
             List<String> lines = new ArrayList<>(whole);
             int at = random.nextInt(RECORDS);
             int kind = edit % 6;

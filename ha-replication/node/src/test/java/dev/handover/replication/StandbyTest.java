@@ -12,6 +12,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Redundancy;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.coordination.MemberAttributes;
 import dev.handover.leadership.Leadership;
 import dev.handover.replication.TestCluster.Running;
@@ -28,6 +29,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -159,6 +161,7 @@ class StandbyTest {
         "b 2 h2, c 1 h3, d 1 h1, e 2 h2, b c, 0",
         "b 1 h1, c 1 h1, d 1 h1, e 1 h1, b c, 0"
     })
+    @Tag(Tier.SLOW)
     void shouldMoveToOtherHostsAndZonesWithoutLosingAMemberOrTheTerm(
             String b, String c, String d, String e, String followers, int changes) throws Exception {
         Running a = startAt("a 1 h1", b, c);

@@ -3,6 +3,7 @@ package dev.handover.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Redundancy.Level;
+import dev.handover.Tier;
 import dev.handover.continuity.Incident;
 import dev.handover.continuity.Risk;
 import dev.handover.continuity.Trouble;
@@ -10,9 +11,11 @@ import dev.handover.replication.Pods.Pod;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What remains of a node that has stopped or was killed: "Nodes that are gone" in docs/operations/upgrades.md. */
+@Tag(Tier.SLOW)
 class GoneNodesTest {
 
     private static void start(Pods pods, int count) throws Exception {

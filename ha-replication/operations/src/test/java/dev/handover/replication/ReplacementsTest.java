@@ -1,7 +1,10 @@
 package dev.handover.replication;
 
+import dev.handover.Tier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Tier.SLOW)
 class ReplacementsTest {
 
     @Test

@@ -3,6 +3,7 @@ package dev.handover.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.GroupId;
+import dev.handover.Tier;
 import dev.handover.ops.OpsItem;
 import dev.handover.ops.OpsLevel;
 import dev.handover.ops.OpsModel;
@@ -16,9 +17,11 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The verdict of the operations page is that of the whole cluster, has each cause once, and claims nothing unknown. */
+@Tag(Tier.SLOW)
 class VerdictTest {
     private static final GroupId ORDERS = GroupId.of("orders");
 

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.archive.internal.database.ArchiveTable;
 import dev.handover.continuity.Trouble;
 import dev.handover.disposable.Pods.Pod;
@@ -25,9 +26,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** All in-sync replicas are killed or cut off, or the database fails (D1 to D4). */
+@Tag(Tier.SLOW)
 class AllGoneTest {
     /** The short lease of 5 s, its margins, and some seconds to notice. */
     private static final Duration RESTART = Duration.ofSeconds(22);

@@ -5,17 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.handover.Tier;
 import dev.handover.disposable.Pods.Pod;
 import dev.handover.leadership.Leadership;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What disposable instances do when another server of their database becomes the primary. */
+@Tag(Tier.SLOW)
 class DatabaseFailoverTest {
     private final Pods pods = new Pods();
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.disposable.Pods.Pod;
 import dev.handover.leadership.Leadership;
 import dev.handover.replication.HaNode;
@@ -13,12 +14,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job runs on while instances are slow, and ends before another instance begins it (R32). */
+@Tag(Tier.SLOW)
 class JobPatienceTest {
     private static final List<String> MOVED = List.of("begins", "is told", "ends", "begins");
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.OverloadedException;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.internal.database.ArchiveTable;
@@ -22,9 +23,11 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An instance that is alone writes through to the database (L1 to L4). */
+@Tag(Tier.SLOW)
 class LoneInstanceTest {
     private static final Duration SOON = Duration.ofSeconds(5);
 

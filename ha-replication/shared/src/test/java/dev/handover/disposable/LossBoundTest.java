@@ -10,6 +10,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.handover.OverloadedException;
+import dev.handover.Tier;
 import dev.handover.archive.internal.database.ArchiveTable;
 import dev.handover.disposable.Pods.Pod;
 import dev.handover.replication.database.internal.DatabaseException;
@@ -23,10 +24,12 @@ import java.util.Random;
 import java.util.SortedMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** The archive fails while the database answers. What can be lost is bounded (D6), and no loss is silent. */
+@Tag(Tier.SLOW)
 class LossBoundTest {
     private final Pods pods = new Pods();
     private final Logger logger = (Logger) LoggerFactory.getLogger("dev.handover.replication");

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.FileArchiveStore;
 import dev.handover.disposable.Pods.Pod;
@@ -25,9 +26,11 @@ import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** All instances stop in order, and the next ones continue at once (D5). */
+@Tag(Tier.SLOW)
 class OrderlyEndTest {
     private final Pods pods = new Pods();
 

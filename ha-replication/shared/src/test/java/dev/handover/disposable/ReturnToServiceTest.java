@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.GroupId;
 import dev.handover.NotLeaderException;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.disposable.Pods.Pod;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.Consistency;
@@ -25,9 +26,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each wait of a disposable group ends in service, whatever its callers and single instances do meanwhile. */
+@Tag(Tier.SLOW)
 class ReturnToServiceTest {
     private static final GroupId SHARED = GroupId.of("shared");
 

@@ -3,17 +3,20 @@ package dev.handover.disposable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.disposable.Pods.Pod;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What calls cost instances in different zones, and what idle instances do. */
+@Tag(Tier.SLOW)
 class RoundTripsTest {
 
     private static final Duration ROUND_TRIP = Duration.ofMillis(2);

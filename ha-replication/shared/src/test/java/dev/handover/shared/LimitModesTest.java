@@ -3,6 +3,7 @@ package dev.handover.shared;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.RedundancyException;
+import dev.handover.Tier;
 import dev.handover.replication.Command;
 import dev.handover.shared.LimitReporter.Mode;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -167,6 +169,7 @@ class LimitModesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"REPORTING", "REFUSING", "FOLLOWING"})
+    @Tag(Tier.SLOW)
     void shouldGrantAfterTheNamedWaitInEveryMode(Mode mode) {
         SharedLimit plain = new Instance(mode, 2).limit("l", 7, HOUR);
         for (SharedLimit limit : List.of(plain, plain.withBurst(9), plain.forKey("ann"))) {

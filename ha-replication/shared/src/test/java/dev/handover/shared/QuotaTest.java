@@ -8,6 +8,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.OverloadedException;
 import dev.handover.TestEnvironment;
+import dev.handover.Tier;
 import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.InMemoryNetwork;
@@ -24,6 +25,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Everything that shared states keep counts against one budget of each process. */
 @Timeout(120)
 @Simulated
+@Tag(Tier.SLOW)
 class QuotaTest {
     private static final long MIB = 1 << 20;
     private static final String LONG = "x".repeat(50_000);

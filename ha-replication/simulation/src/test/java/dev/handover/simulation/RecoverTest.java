@@ -3,6 +3,7 @@ package dev.handover.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Repetitions;
+import dev.handover.SeedRange;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -15,11 +16,11 @@ class RecoverTest {
     @Tag(Repetitions.SAMPLED)
     @Timeout(86_400)
     void shouldRecoverFromEachDisasterDespiteInterruptions() {
-        long first = Long.getLong("recover.first", Math.floorMod(Repetitions.seed(), 1L << 40));
-        long seeds = Long.getLong("recover.seeds", Repetitions.of(2, 16, 600));
+        SeedRange seeds = SeedRange.of("recover.seeds", 2, 16, 600);
+        long first = Long.getLong("recover.first", Math.floorMod(Repetitions.seed(), 1L << 40) + seeds.offset());
         List<String> failures = new ArrayList<>();
         Counts counts = new Counts();
-        for (long seed = first; seed < first + seeds && failures.size() < 5; seed++) {
+        for (long seed = first; seed < first + seeds.count() && failures.size() < 5; seed++) {
             Disaster.Loss loss = Disaster.Loss.values()[(int) (seed / 2 % Disaster.Loss.values().length)];
             Runs.Result result = Runs.run(seed % 2 == 0 ? seed : -4 * seed, new Disaster(loss));
             counts.addAll(result.counts());

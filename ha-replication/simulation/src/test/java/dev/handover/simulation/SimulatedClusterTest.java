@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import dev.handover.HandoverException;
 import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.shared.SharedLock;
 import dev.handover.shared.SharedState;
 import dev.handover.testkit.InMemoryCluster;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The test kit on simulated time, as an application uses it. */
+@Tag(Tier.SLOW)
 class SimulatedClusterTest {
 
     @Test

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.Repetitions;
 import dev.handover.ReplicaId;
+import dev.handover.Tier;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.RestoreProgress;
@@ -52,12 +52,11 @@ class StoreMoveTest {
     private SimulatedDisk disk;
 
     @Test
-    @Tag(Repetitions.SAMPLED)
+    @Tag(Tier.SLOW)
     void shouldKeepTheConfigurationWhereverAMoveEnds() {
-        int step = Repetitions.of(11, 1, 1);
         int change = 0;
         while (movesWithInterruptions(change)) {
-            change += step;
+            change++;
         }
         assertThat(change).isGreaterThan(20);
     }

@@ -3,6 +3,8 @@ package dev.handover.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Repetitions;
+import dev.handover.SeedRange;
+import dev.handover.Tier;
 import dev.handover.archive.internal.database.ArchiveTable;
 import dev.handover.simulation.Runs.Result;
 import dev.handover.testkit.internal.database.SimulatedDatabase;
@@ -15,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Options: {@code nodes.seeds}, {@code nodes.database.seeds}, {@code nodes.first}, {@code nodes.seed}, {@code
- * nodes.failures}, {@code nodes.log}.
+ * nodes.failures}, {@code nodes.log}, {@code nodes.replays}.
  */
 class WholeNodesTest {
     /** Null for many seeds. Both methods run it, so that neither passes without having run a world. */
@@ -29,9 +31,8 @@ class WholeNodesTest {
             run(ONLY_SEED, 1);
             return;
         }
-        long first = Long.getLong("nodes.first", Math.floorMod(Repetitions.seed(), 1L << 40));
-        long seeds = Long.getLong("nodes.seeds", Repetitions.of(15, 100, 2000));
-        run(first, seeds);
+        SeedRange seeds = SeedRange.of("nodes.seeds", 3, 100, 2000);
+        run(Long.getLong("nodes.first", Math.floorMod(Repetitions.seed(), 1L << 40) + seeds.offset()), seeds.count());
     }
 
     @Test
@@ -42,12 +43,13 @@ class WholeNodesTest {
             run(ONLY_SEED, 1);
             return;
         }
-        long seeds = Long.getLong("nodes.database.seeds", Repetitions.of(15, 100, 2000));
-        run(-Math.floorMod(Repetitions.seed(), 1L << 40) - seeds, seeds);
+        SeedRange seeds = SeedRange.of("nodes.database.seeds", 3, 100, 2000);
+        run(-Math.floorMod(Repetitions.seed(), 1L << 40) - seeds.end(), seeds.count());
     }
 
     /** A leader that is elected before it notices the restore freezes a configuration that all replicas know. */
     @Test
+    @Tag(Tier.SLOW)
     void shouldServeOnceInSyncAfterATransferThatFollowsARestore() {
         Result result = Runs.run(-46, world -> {
             Outages.prepareLogs(world);
@@ -73,6 +75,7 @@ class WholeNodesTest {
 
     /** D6: with a short store lease, the bound ends before a statement that hangs has timed out. */
     @Test
+    @Tag(Tier.SLOW)
     void shouldGiveWayAsSoonAsASilentArchiveHoldsCommands() {
         Procedure silentForTheLeader = world -> {
             world.sleep(Outages.ARCHIVE_RECOVERY_MILLIS);
@@ -120,7 +123,8 @@ class WholeNodesTest {
     @Test
     @Tag(Repetitions.SAMPLED)
     void shouldGiveTheSameTranscriptForTheSameSeed() {
-        for (long seed = 1; seed <= Repetitions.of(2, 4, 4); seed++) {
+        SeedRange seeds = SeedRange.of("nodes.replays", 1, 4, 4);
+        for (long seed = 1 + seeds.offset(); seed <= seeds.end(); seed++) {
             Result one = Runs.run(seed);
             Result other = Runs.run(seed);
 

@@ -5,10 +5,13 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.handover.Tier;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The jar of the test kit, which holds only a part of this module's test classes, needs nothing else of them. */
+@Tag(Tier.SLOW)
 class TestKitTest {
     private static final String CLASSES = "dev\\.handover\\.(testkit\\.\\w+|replication\\.(InMemory|TestNodes)\\w*"
             + "|coordination\\.InMemoryRecords)(\\$.*)?";

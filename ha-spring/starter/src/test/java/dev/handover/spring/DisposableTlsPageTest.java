@@ -29,6 +29,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
  * The manual's settings and bean for TLS between disposable instances. Their certificate signs itself and names no IP
  * address. The test has no DNS for pods, so with the bean both announce {@code localhost}.
  */
+@Tag(Tier.SLOW)
 class DisposableTlsPageTest {
     private static final Path TLS = ProjectFiles.ROOT.resolve("ha-spring/src/test/resources/tls");
     private static final Path CERTIFICATE = TLS.resolve("pods.crt");

@@ -48,6 +48,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Methods with {@link LeaderOnly#perPartition}. */
 @Timeout(60)
+@Tag(Tier.SLOW)
 class PartitionJobsTest {
     @TempDir
     Path directory;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.StateMachine;
 import dev.handover.spring.internal.actuator.PartitionMeters;
@@ -20,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +32,7 @@ import org.springframework.context.annotation.Bean;
 
 /** The life cycle of a {@link Partitions} bean. */
 @Timeout(60)
+@Tag(Tier.SLOW)
 class PartitionsBeanTest {
     private static final byte[] POISON = {};
 

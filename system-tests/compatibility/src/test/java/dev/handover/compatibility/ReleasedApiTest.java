@@ -38,6 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A program that was written against any release compiles and runs with the classes of today. */
+@Tag(Tier.SLOW)
 class ReleasedApiTest {
     @TempDir
     Path temporary;

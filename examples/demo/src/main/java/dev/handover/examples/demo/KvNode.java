@@ -210,8 +210,8 @@ final class KvNode implements AutoCloseable {
                     ? null
                     : file.getManifest().getMainAttributes().getValue("Main-Class");
             if (main == null) {
-                throw new IOException(
-                        jar + " names no Main-Class; build it with: mvn -pl examples/kv-server -am package");
+                throw new IOException(jar
+                        + " names no Main-Class; build it with: mvn -pl examples/kv-server -am -DskipTests package");
             }
             return main;
         }

@@ -4,8 +4,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import dev.handover.HouseRules;
+import dev.handover.Tier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Tier.SLOW)
 class ArchitectureTest {
     private static final JavaClasses CLASSES = HouseRules.ownClasses();
 

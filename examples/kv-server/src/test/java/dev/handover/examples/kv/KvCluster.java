@@ -59,7 +59,7 @@ public final class KvCluster implements AutoCloseable {
                 ? Path.of(property)
                 : ProjectFiles.ROOT.resolve("examples/kv-server/target/kv-server.jar");
         if (!Files.isRegularFile(jar)) {
-            throw new AssertionError(jar + " is missing: run 'mvn package' before, or set -Dkv.jar");
+            throw new AssertionError(jar + " is missing: run 'mvn -DskipTests package' before, or set -Dkv.jar");
         }
         return jar;
     }

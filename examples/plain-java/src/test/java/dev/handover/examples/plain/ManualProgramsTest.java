@@ -3,6 +3,7 @@ package dev.handover.examples.plain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.ProjectFiles;
+import dev.handover.Tier;
 import dev.handover.harness.Program;
 import java.io.File;
 import java.io.IOException;
@@ -18,12 +19,14 @@ import javax.tools.JavaCompiler;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The whole programs in the manual compile, and those that end by themselves are run. */
+@Tag(Tier.SLOW)
 class ManualProgramsTest {
     private static final Pattern CODE = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL);
     private static final Pattern MAIN_CLASS =

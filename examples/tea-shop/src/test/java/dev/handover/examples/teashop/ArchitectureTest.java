@@ -1,8 +1,11 @@
 package dev.handover.examples.teashop;
 
 import dev.handover.HouseRules;
+import dev.handover.Tier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Tier.SLOW)
 class ArchitectureTest {
     @Test
     void shouldKeepTheRulesOfTheHouse() {

@@ -2,7 +2,6 @@ package dev.handover.replication.explorer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.Repetitions;
 import dev.handover.Tier;
 import dev.handover.replication.simulator.Mutant;
 import dev.handover.replication.simulator.Mutation;
@@ -14,12 +13,12 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * All interleavings of small worlds, see {@link Scenario#ALL}. {@code explore.states} bounds each search (default
- * 1,000; 5,000 with {@code -Psystem}, 20,000 with {@code -Plong}); {@code explore.depth} and {@code explore.seconds}
+ * 5,000; 20,000 with {@code -Plong}); {@code explore.depth} and {@code explore.seconds}
  * bound it instead; {@code explore.scenario} names the only one.
  */
 class ExplorerTest {
     @Test
-    @Tag(Repetitions.SAMPLED)
+    @Tag(Tier.SLOW)
     @Timeout(36_000)
     void shouldKeepAllInvariantsInAllInterleavings() {
         List<Explorer.Result> violated = new ArrayList<>();

@@ -3,6 +3,7 @@ package dev.handover.replication.register;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Repetitions;
+import dev.handover.SeedRange;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
@@ -16,8 +17,9 @@ class RegisterSimulationTest {
     @Timeout(7200)
     void shouldKeepEveryRegisterLinearizableWhateverFails() {
         long one = Long.getLong("register.seed", 0);
-        long first = one != 0 ? one : Long.getLong("register.first", 1);
-        long seeds = one != 0 ? 1 : Long.getLong("register.seeds", Repetitions.of(15, 100, 3000));
+        SeedRange range = SeedRange.of("register.seeds", 5, 100, 3000);
+        long first = one != 0 ? one : Long.getLong("register.first", 1 + range.offset());
+        long seeds = one != 0 ? 1 : range.count();
         Map<String, Integer> counts = new TreeMap<>();
         for (long seed = first; seed < first + seeds; seed++) {
             RegisterWorld world = new RegisterWorld(seed);
@@ -29,7 +31,7 @@ class RegisterSimulationTest {
             world.counts().forEach((what, times) -> counts.merge(what, times, Integer::sum));
         }
         System.out.println("registers: " + seeds + " histories from " + first + ": " + counts);
-        if (seeds >= 100) {
+        if (seeds >= 95) {
             assertThat(counts.values())
                     .as("what never happens is not tested: " + counts)
                     .doesNotContain(0);

@@ -1,6 +1,6 @@
 package dev.handover.replication.simulator;
 
-import dev.handover.Repetitions;
+import dev.handover.SeedRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -50,9 +50,10 @@ final class SimulatorRuns {
 
     static SimulatorRuns fromProperties() {
         Long one = Long.getLong("sim.seed");
+        SeedRange seeds = SeedRange.of("sim.seeds", 20, 500, 2000);
         return new SimulatorRuns(
-                one == null ? Long.getLong("sim.first", 1) : one,
-                one == null ? Long.getLong("sim.seeds", Repetitions.of(100, 500, 2000)) : 1,
+                one == null ? Long.getLong("sim.first", 1 + seeds.offset()) : one,
+                one == null ? seeds.count() : 1,
                 Long.getLong("sim.steps", 2000),
                 Integer.getInteger("sim.failures", 5));
     }

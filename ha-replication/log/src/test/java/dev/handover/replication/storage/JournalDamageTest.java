@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Repetitions;
+import dev.handover.Tier;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Journals that are torn, rotten, or missing. */
 @Timeout(120)
+@Tag(Tier.SLOW)
 class JournalDamageTest extends JournalFixture {
     @Test
     void shouldFindDamageWhenThePageOfALapWithFramesIsLost() throws IOException {

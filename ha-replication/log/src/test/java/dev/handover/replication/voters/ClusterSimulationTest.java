@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.NodeId;
 import dev.handover.Repetitions;
+import dev.handover.SeedRange;
 import dev.handover.replication.register.RegisterChange.Decision;
 import dev.handover.replication.voters.GateWorld.Host;
 import java.util.List;
@@ -22,7 +23,8 @@ class ClusterSimulationTest {
     private static final String VOTERS = "a=h:1,b=h:2,c=h:3";
 
     private static void forEachSeed(Consumer<GateWorld> history) {
-        for (long seed = 1; seed <= Long.getLong("register.seeds", Repetitions.of(3, 10, 300)); seed++) {
+        SeedRange seeds = SeedRange.of("register.seeds", 2, 10, 300);
+        for (long seed = 1 + seeds.offset(); seed <= seeds.end(); seed++) {
             try {
                 history.accept(new GateWorld(seed));
             } catch (RuntimeException | AssertionError e) {

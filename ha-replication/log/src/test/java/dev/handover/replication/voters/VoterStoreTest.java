@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
+@Tag(Tier.SLOW)
 class VoterStoreTest extends ConfigurationStoreContract {
     @TempDir
     Path directory;

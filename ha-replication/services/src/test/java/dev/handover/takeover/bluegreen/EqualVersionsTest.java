@@ -3,6 +3,7 @@ package dev.handover.takeover.bluegreen;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Verdict;
 import java.time.Duration;
 import java.util.Random;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * How often the default analysis is wrong, and how soon it is right, when it is asked after every tenth request.
  * Seeded: each run gives the same.
  */
+@Tag(Tier.SLOW)
 class EqualVersionsTest {
     private static final int BEFORE = 12_000;
     private static final int BAKED = 12_000;

@@ -12,6 +12,7 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.TestEnvironment;
+import dev.handover.Tier;
 import dev.handover.coordination.RecordStore;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.leadership.Leadership;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +39,7 @@ import org.slf4j.LoggerFactory;
 /** What a colour covers, and what happens without an operator. */
 @Timeout(120)
 @Simulated
+@Tag(Tier.SLOW)
 class WholeInstanceTest {
     private final TestService service = new TestService();
     private final Logger logger = (Logger) LoggerFactory.getLogger(LiveWatch.class);

@@ -10,6 +10,7 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaClosedException;
 import dev.handover.TestEnvironment;
 import dev.handover.TestThread;
+import dev.handover.Tier;
 import dev.handover.TransferRefusedException;
 import dev.handover.internal.Environment;
 import dev.handover.replication.Simulated;
@@ -30,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -45,6 +47,7 @@ class PartitionsTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void shouldSpreadTheLeadershipOverStandbysAndThenRest() throws Exception {
         for (String name : List.of("a", "b", "c", "d", "e", "f")) {
             instances.start(name, builder -> builder.replicas(3));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.DrillOptions;
 import dev.handover.continuity.DrillWindow;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +45,7 @@ import org.springframework.util.unit.DataSize;
 
 /** What is wrong or missing is refused with the key, the value and a remedy. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag(Tier.SLOW)
 class HandoverPropertiesTest {
     @TempDir
     Path directory;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Order, bounds, time-outs and errors of a connection. */
+@Tag(Tier.SLOW)
 class PipelineTest extends RespServerFixture {
     private static final int MANY = 5000;
 

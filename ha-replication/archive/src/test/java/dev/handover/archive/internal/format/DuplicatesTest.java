@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Which of two objects with the same content is kept, also when one replaces the other in a key rotation. */
+@Tag(Tier.SLOW)
 class DuplicatesTest {
     private final MemoryStore store = new MemoryStore();
     private final FakeSource source = new FakeSource("a");

@@ -7,7 +7,6 @@ import static dev.handover.continuity.internal.risk.SimulatedNode.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.NodeId;
-import dev.handover.Repetitions;
 import dev.handover.Tier;
 import dev.handover.continuity.Risk;
 import java.time.Duration;
@@ -21,9 +20,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The trends raise no false alarm in ordinary life, and find true ones in it. The clock is moved by hand. */
-@Tag(Repetitions.SAMPLED)
+@Tag(Tier.SLOW)
 class TrendsTest {
-    private static final int SEEDS = Integer.getInteger("trends.seeds", Repetitions.of(8, 40, 40));
+    private static final int SEEDS = Integer.getInteger("trends.seeds", 40);
 
     private record Found(int minutes, Risk risk) {}
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.replication.register.Ballot;
@@ -26,9 +27,11 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The real storage keeps what it has synced, whenever its process is killed and the power fails. */
+@Tag(Tier.SLOW)
 class StorageOnSimulatedDiskTest {
     private static final GroupId GROUP = GroupId.of("orders");
     private static final NodeId NODE = NodeId.of("a");

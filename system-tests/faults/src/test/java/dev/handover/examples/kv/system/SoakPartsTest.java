@@ -3,6 +3,7 @@ package dev.handover.examples.kv.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Tier;
 import dev.handover.examples.kv.SideState;
 import dev.handover.replication.Command;
 import dev.handover.replication.StateSnapshot;
@@ -20,10 +21,12 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The soak sees what it is there to see, and does what it says. */
+@Tag(Tier.SLOW)
 class SoakPartsTest {
     @TempDir
     Path directory;

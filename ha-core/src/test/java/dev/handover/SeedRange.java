@@ -1,0 +1,32 @@
+package dev.handover;
+
+/**
+ * The part of a simulation's seeds that one tier runs. The first tier takes a few, and the system tier continues after
+ * them. The test has the tag {@value Repetitions#SAMPLED}.
+ *
+ * @param offset number of seeds that an earlier tier has run
+ */
+public record SeedRange(long offset, long count) {
+
+    /**
+     * Returns the seeds of the current tier.
+     *
+     * @param property a system property that overrides the number, and starts at the first seed
+     * @param sample number of seeds in the first tier
+     * @param ordinary number in the first and the system tier together
+     * @param all number in the long tier
+     */
+    public static SeedRange of(String property, int sample, int ordinary, int all) {
+        Long requested = Long.getLong(property);
+        if (requested != null) {
+            return new SeedRange(0, requested);
+        }
+        int offset = Repetitions.of(0, sample, 0);
+        return new SeedRange(offset, Repetitions.of(sample, ordinary, all) - offset);
+    }
+
+    /** Returns the offset after the last seed. */
+    public long end() {
+        return offset + count;
+    }
+}
