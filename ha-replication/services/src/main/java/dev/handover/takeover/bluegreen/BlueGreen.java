@@ -5,6 +5,7 @@ import dev.handover.OutcomeUnknownException;
 import dev.handover.Registration;
 import dev.handover.ReplicaClosedException;
 import dev.handover.event.HaEvent.SwitchStep;
+import dev.handover.internal.BuildIdentity;
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.HaNode;
@@ -17,24 +18,23 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -63,6 +63,9 @@ import org.slf4j.Logger;
  * <p>The colour covers every group of the node that no other {@code BlueGreen} names, also jobs, shared state and
  * groups that are joined later. An instance that is not live runs no job while the live colour has an instance.
  *
+ * <p>The record also names the <em>wanted</em> version. Only a commit, {@link #rollBack} and {@link #confirm} change it.
+ * A version that takes over stands in until the wanted one is ready again.
+ *
  * <p>A roll-back needs an instance of the old colour that is in sync in every group. Without one, {@code abort} is
  * refused, and a switch that would roll back waits until the time-out. It then ends as aborted with the new colour
  * live, and is rolled back when the old version returns. If the last old instance is lost during a roll-back, the new
@@ -85,19 +88,20 @@ public final class BlueGreen implements AutoCloseable {
     private final Participant participant;
     private final Alignment alignment;
     private final LiveWatch liveWatch;
-    private final Initiative initiative;
+    private final Reconciler reconciler;
+    private final BalancerCheck balancer;
     private final List<Registration> watches = new ArrayList<>();
     /** The last one is in force. */
     private final Deque<Function<String, SwitchPlan>> plans = new ConcurrentLinkedDeque<>();
 
-    private final Map<UUID, CompletableFuture<SwitchResult>> awaited = new HashMap<>();
+    private final AwaitedSwitches awaited;
     private final Set<CompletableFuture<?>> pending = new LinkedHashSet<>();
     private final List<Consumer<SwitchStatus>> listeners = new CopyOnWriteArrayList<>();
     private final AtomicBoolean closed = new AtomicBoolean();
+    private final SwitchStatus unknown;
     private volatile SwitchStatus status;
     private volatile SortedSet<String> colours = new TreeSet<>();
     private boolean planFailed;
-    private boolean wasLive;
     private boolean ticking;
     private boolean again;
 
@@ -111,13 +115,31 @@ public final class BlueGreen implements AutoCloseable {
                 instance.loop()::execute);
         board = new ReportBoard(instance, this::tick);
         conductor = new Conductor(instance, settings.analysis, board, settings.initiallyLive, this::tick);
-        participant = new Participant(instance, hooks, settings.takeOver || settings.autoSwitch > 0);
+        balancer = new BalancerCheck(settings.balancerDelay, instance::now);
+        awaited = new AwaitedSwitches(instance);
+        participant = new Participant(
+                instance, hooks, settings.takeOver || settings.autoSwitch > 0, settings.ignoredSignals, balancer);
         liveWatch = new LiveWatch(instance, settings.takeOver);
-        initiative = new Initiative(
+        reconciler = new Reconciler(
                 instance.service(), instance.colour(), instance.version(), settings.takeOver, settings.autoSwitch);
-        plans.add(settings.plans);
+        Duration drain = Duration.ofSeconds(Math.max(30, 2 * settings.balancerDelay.toSeconds() + 10));
+        plans.add(
+                settings.plans != null
+                        ? settings.plans
+                        : to -> SwitchPlan.to(to).withTimeout(SwitchStep.DRAIN, drain));
         alignment = new Alignment(instance, this::tick);
-        status = statusOf(null);
+        status = new SwitchStatus(
+                instance.colour(),
+                Release.nameOf(instance.version()),
+                null,
+                0,
+                null,
+                null,
+                null,
+                "",
+                Set.of(),
+                List.of());
+        unknown = status;
     }
 
     /** Returns a builder for this node's part in the switches of a service. */
@@ -130,7 +152,7 @@ public final class BlueGreen implements AutoCloseable {
             participant.start();
             watches.add(instance.records().watch(SwitchRecord.name(instance.service()), stored -> instance.loop()
                     .execute(() -> conductor.seen(stored))));
-            watches.add(new OperatorRequests(instance, this).watch());
+            watches.add(new OperatorRequests(instance, this, conductor).watch());
         });
         instance.loop().every(tick.compareTo(LONGEST_TICK) < 0 ? tick : LONGEST_TICK, this::tick);
         instance.loop().execute(SwitchRehearsal::playOnce);
@@ -155,32 +177,25 @@ public final class BlueGreen implements AutoCloseable {
                 participant.tick(record, evidence);
                 if (record != null) {
                     alignment.tick(record, evidence.reports(), conductor.caller());
-                    completeAwaitedSwitch(record);
                     liveWatch.tick(record, evidence);
-                    takeInitiative(record, evidence);
+                    reconcile(record, evidence);
                 }
                 instance.claim().publish(whyJobsWait(record), liveWatch.outage());
-                notifyIfChanged(statusOf(record));
+                notifyIfChanged(record == null ? unknown : statusOf(record, evidence));
+                if (record != null) {
+                    awaited.tick(record);
+                }
             } while (again);
         } finally {
             ticking = false;
         }
     }
 
-    private void takeInitiative(SwitchRecord record, Evidence evidence) {
-        wasLive |= record.live().equals(instance.colour());
-        if (record.live().equals(instance.colour())
-                || !evidence.complete()
-                || !evidence.inSyncEverywhere(instance.colour()).containsKey(evidence.self())) {
-            return;
-        }
-        SwitchRecord next = participant.isAvailable() ? initiative.lateRollBack(record, evidence, wasLive) : null;
-        if (next == null && participant.isAvailable() && liveWatch.mayStandIn()) {
-            next = initiative.takeOver(record, evidence, liveWatch.versions());
-        }
+    private void reconcile(SwitchRecord record, Evidence evidence) {
+        SwitchRecord next = reconciler.next(record, evidence, liveWatch.observed(participant.isAvailable()));
         if (next == null && participant.isAvailable() && !planFailed) {
             try {
-                next = initiative.newVersion(record, evidence, this::plan);
+                next = reconciler.newVersion(record, evidence, this::plan);
             } catch (RuntimeException e) {
                 planFailed = true;
                 LOG.error("{} begins no switch by itself; correct the application's plan", instance.label(), e);
@@ -203,48 +218,33 @@ public final class BlueGreen implements AutoCloseable {
                 : "jobs run on the live colour " + record.live();
     }
 
-    private SwitchStatus statusOf(@Nullable SwitchRecord record) {
-        Switching last = record == null ? null : record.last();
+    private SwitchStatus statusOf(SwitchRecord record, Evidence evidence) {
+        Switching last = record.last();
         String waitsFor = conductor.waitsFor();
         return new SwitchStatus(
                 instance.colour(),
-                instance.version(),
-                record == null ? null : record.live(),
-                record == null ? 0 : record.generation(),
+                Release.nameOf(instance.version()),
+                record.live(),
+                record.generation(),
                 last == null ? null : last.step(),
                 last == null ? null : last.from(),
                 last == null ? null : last.to(),
                 last == null ? "" : waitsFor.isEmpty() ? last.reason() : waitsFor,
                 last == null ? Set.of() : last.approvals(),
-                record == null ? List.of() : record.history());
+                record.history(),
+                record.versions().wanted().colour(),
+                record.versions().wanted().version(),
+                Orders.standIn(record, evidence),
+                Orders.wayBack(record, evidence));
     }
 
     private void notifyIfChanged(SwitchStatus now) {
         if (!now.equals(status)) {
+            if (status.standIn().isEmpty() && !now.standIn().isEmpty()) {
+                LOG.warn("{} {}", instance.label(), now.standIn());
+            }
             status = now;
             listeners.forEach(listener -> instance.node().events().execute(() -> listener.accept(now)));
-        }
-    }
-
-    private void completeAwaitedSwitch(SwitchRecord record) {
-        Switching last = record.last();
-        if (last == null || awaited.isEmpty()) {
-            return;
-        }
-        CompletableFuture<SwitchResult> result = last.isOpen() ? null : awaited.remove(last.id());
-        if (result != null) {
-            result.complete(
-                    new SwitchResult(last.id(), last.step(), record.live(), record.generation(), last.reason()));
-        }
-        List<UUID> past =
-                awaited.keySet().stream().filter(id -> !id.equals(last.id())).toList();
-        for (UUID id : past) {
-            CompletableFuture<SwitchResult> missed = awaited.remove(id);
-            if (missed != null) {
-                missed.completeExceptionally(new OutcomeUnknownException("[" + instance.service()
-                        + "] this instance did not see the end of the switch, and another switch has"
-                        + " begun; see the history"));
-            }
         }
     }
 
@@ -268,6 +268,15 @@ public final class BlueGreen implements AutoCloseable {
     /** Returns whether this instance has the live colour, as far as it knows. */
     public boolean isLive() {
         return status.isLive();
+    }
+
+    /**
+     * Returns whether a load balancer should send requests here: this instance {@linkplain BlueGreenHooks#acceptsTraffic
+     * accepts them}, and is live or was so within the {@linkplain Builder#balancerDelay balancer's delay}. Once this has
+     * been called, the drain waits until the balancer has moved on.
+     */
+    public boolean takesTraffic() {
+        return balancer.takesTraffic() && !closed.get();
     }
 
     /** Returns cause and remedy if the live colour has had no instance that can serve for some seconds. */
@@ -295,7 +304,8 @@ public final class BlueGreen implements AutoCloseable {
     }
 
     /**
-     * Begins a switch, on any instance, and completes when it has ended.
+     * Begins a switch, on any instance, and completes when it has ended. If the colour runs the previous version,
+     * this is the same as {@link #rollBack}. If it runs the wanted one, that replaces its stand-in at once.
      *
      * @return the result: committed, rolled back, aborted, or the end of a dry run. It may take as long as the plan
      *     allows. Fails with a {@link dev.handover.SwitchRefusedException} if the switch is not begun; with an
@@ -305,24 +315,50 @@ public final class BlueGreen implements AutoCloseable {
      */
     public CompletableFuture<SwitchResult> switchTo(SwitchPlan plan) {
         Objects.requireNonNull(plan, "plan");
+        return ended((record, evidence) -> open(plan, record, evidence));
+    }
+
+    /**
+     * Returns to the previous version at once, and rejects the one that is left. Nothing is compared, and no approval is
+     * needed. Before the commit, it rolls the open switch back. {@link SwitchStatus#wayBack} says whether it is possible.
+     *
+     * @return completes when the previous version leads, as committed or, in an open switch, as rolled back. Fails as {@link
+     *     #switchTo} does
+     */
+    public CompletableFuture<SwitchResult> rollBack() {
+        return ended(this::goBack);
+    }
+
+    /** Does the same as {@link #rollBack}, but completes as soon as the order is stored. */
+    public CompletableFuture<SwitchStatus> beginRollBack() {
+        return begun(this::goBack);
+    }
+
+    private SwitchRecord goBack(SwitchRecord record, Evidence evidence) {
+        return Orders.goBack(instance.service(), record, instance.node().id().value(), evidence);
+    }
+
+    /**
+     * Makes the version that {@linkplain SwitchStatus#standIn stands in} the wanted one, so that it stays.
+     *
+     * @return fails with a {@link dev.handover.SwitchRefusedException} if no version stands in
+     */
+    public CompletableFuture<SwitchStatus> confirm() {
+        return begun((record, evidence) ->
+                Orders.confirm(instance.service(), record, instance.node().id().value(), evidence));
+    }
+
+    private CompletableFuture<SwitchResult> ended(BiFunction<SwitchRecord, Evidence, SwitchRecord> begin) {
         CompletableFuture<SwitchResult> result = instance.environment().newFuture();
         Conductor.Caller caller = Conductor.Caller.known(instance.node().events());
-        onLoop(result, () -> conductor
-                .begin((record, evidence) -> open(plan, record, evidence), caller)
-                .whenComplete((record, failure) -> {
-                    Switching begun = record == null ? null : record.last();
-                    if (begun == null) {
-                        result.completeExceptionally(failure);
-                    } else {
-                        awaited.put(begun.id(), result);
-                        instance.loop().later(plan.longest(), () -> {
-                            awaited.remove(begun.id());
-                            result.completeExceptionally(new OutcomeUnknownException("[" + instance.service()
-                                    + "] the switch has not ended within " + plan.longest() + "; see the status"));
-                        });
-                        tick();
-                    }
-                }));
+        onLoop(result, () -> conductor.begin(begin, caller).whenComplete((record, failure) -> {
+            if (failure != null) {
+                result.completeExceptionally(failure);
+            } else {
+                awaited.add(record, result);
+                tick();
+            }
+        }));
         return result;
     }
 
@@ -333,12 +369,16 @@ public final class BlueGreen implements AutoCloseable {
      */
     public CompletableFuture<SwitchStatus> begin(SwitchPlan plan) {
         Objects.requireNonNull(plan, "plan");
+        return begun((record, evidence) -> open(plan, record, evidence));
+    }
+
+    private CompletableFuture<SwitchStatus> begun(BiFunction<SwitchRecord, Evidence, SwitchRecord> begin) {
         Conductor.Caller caller = Conductor.Caller.known(instance.node().events());
-        return changed(() -> conductor.begin((record, evidence) -> open(plan, record, evidence), caller));
+        return changed(() -> conductor.begin(begin, caller));
     }
 
     private SwitchRecord open(SwitchPlan plan, SwitchRecord record, Evidence evidence) {
-        return SwitchCore.open(
+        return Orders.switchTo(
                 instance.service(), record, plan, instance.node().id().value(), evidence);
     }
 
@@ -386,7 +426,7 @@ public final class BlueGreen implements AutoCloseable {
             if (failure != null) {
                 result.completeExceptionally(failure);
             } else {
-                result.complete(statusOf(record));
+                result.complete(statusOf(record, conductor.evidence()));
             }
         }));
         return result;
@@ -426,7 +466,6 @@ public final class BlueGreen implements AutoCloseable {
             board.close();
             hooks.cancel("this instance is closed");
             List.copyOf(pending).forEach(result -> result.completeExceptionally(closedException()));
-            awaited.clear();
         });
         instance.loop().shutdown();
         instance.loop().awaitEnd(CLOSE);
@@ -440,14 +479,12 @@ public final class BlueGreen implements AutoCloseable {
         private final String service;
         private final List<ReplicatedLog> logs = new ArrayList<>();
         private @Nullable String colour;
-        private String version = "";
-        private BlueGreenHooks hooks = new BlueGreenHooks() {
-            @Override
-            public boolean servesAfterDrain() {
-                return true;
-            }
-        };
-        private Function<String, SwitchPlan> plans = SwitchPlan::to;
+        private String version = "unknown";
+        private @Nullable String buildId;
+        private BlueGreenHooks hooks = new BlueGreenHooks() {};
+        private @Nullable Function<String, SwitchPlan> plans;
+        private List<String> ignoredSignals = List.of();
+        private Duration balancerDelay = Duration.ofSeconds(10);
         private boolean takeOver;
         private int autoSwitch;
         private TrafficMonitor traffic = new TrafficMonitor();
@@ -467,9 +504,39 @@ public final class BlueGreen implements AutoCloseable {
             return this;
         }
 
-        /** Sets the version of this instance; required. All instances of a colour must have the same. */
+        /** Names the version of this instance; default {@code unknown}. All instances of a colour must have the same. */
         public Builder version(String value) {
             version = Colours.check("version", value);
+            return this;
+        }
+
+        /**
+         * Distinguishes builds with the same version; default: a checksum of the class path. Set it if one release has
+         * several class paths, or if a change of settings should count as a new release.
+         */
+        public Builder buildId(String value) {
+            buildId = Colours.check("build id", value);
+            return this;
+        }
+
+        /**
+         * Names at most 50 {@linkplain TrafficMonitor signals} that this version has changed on purpose, such as a removed
+         * route. They are not compared separately when it is tried. A final {@code *} matches any text.
+         */
+        public Builder ignoreSignals(String... names) {
+            if (names.length > 50 || Stream.of(names).anyMatch(name -> !name.matches("[^,]{1,100}"))) {
+                throw new IllegalArgumentException(
+                        "cannot ignore the signals " + List.of(names)
+                                + "; give at most 50 names of 1 to 100 characters without a comma, and use a final '*' for the rest");
+            }
+            ignoredSignals = List.of(names);
+            return this;
+        }
+
+        /** Sets how long the load balancer needs to notice a change of {@link BlueGreen#takesTraffic}; default 10 s. */
+        public Builder balancerDelay(Duration value) {
+            within("balancer delay", value, Duration.ZERO, Duration.ofDays(1));
+            balancerDelay = value;
             return this;
         }
 
@@ -499,7 +566,7 @@ public final class BlueGreen implements AutoCloseable {
         }
 
         /**
-         * Sets whether this colour becomes live when the live one has had no instance for 5 s; default false. This
+         * Sets whether this colour stands in when the live one has had no instance for 5 s; default false. This
          * instance must be in sync and ready, and its version must not be rejected. It must not be drained, by {@link
          * HaNode#drain()} or by its {@linkplain BlueGreenHooks#servesAfterDrain hooks}.
          */
@@ -573,9 +640,9 @@ public final class BlueGreen implements AutoCloseable {
          */
         public BlueGreen start() {
             String own = colour;
-            if (own == null || version.isEmpty()) {
-                throw new IllegalArgumentException("service " + service + " needs a colour (" + own
-                        + ") and a version (" + version + "); call colour and version of BlueGreen.Builder");
+            if (own == null) {
+                throw new IllegalArgumentException(
+                        "service " + service + " needs a colour; call colour of BlueGreen.Builder");
             }
             within("tick", tick, Duration.ofMillis(1), Duration.ofSeconds(10));
             within("standby delay", standbyDelay, Duration.ofMillis(10), Duration.ofMinutes(1));
@@ -592,7 +659,7 @@ public final class BlueGreen implements AutoCloseable {
                     service,
                     sorted,
                     own,
-                    version,
+                    Release.version(version, buildId != null ? buildId : BuildIdentity.current()),
                     environment.randomUuid(),
                     hooks,
                     traffic,

@@ -22,7 +22,7 @@ public interface BlueGreenHooks {
     /**
      * Returns why an instance of the new version cannot serve yet; empty if it can. Called repeatedly until it is ready
      * or the step's time-out has passed. An exception counts as a reason. It is also called during the bake time, where
-     * a reason causes a roll-back, and on an instance that could take over or begin a switch by itself.
+     * a reason causes a roll-back, and on an instance that could become live without a switch, or begin one.
      */
     default Optional<String> notReady() throws Exception {
         return Optional.empty();
@@ -63,9 +63,14 @@ public interface BlueGreenHooks {
 
     /**
      * Returns whether this instance can still serve after {@link #drain}, so that it may {@linkplain
-     * BlueGreen.Builder#takeOver take over}. Called on any thread; must not block.
+     * BlueGreen.Builder#takeOver take over}. By default, it can unless {@code drain} is overridden. Otherwise, {@link
+     * #warmUp} runs before it serves again. Called on any thread; must not block.
      */
     default boolean servesAfterDrain() {
-        return false;
+        try {
+            return getClass().getMethod("drain", Duration.class).getDeclaringClass() == BlueGreenHooks.class;
+        } catch (NoSuchMethodException e) {
+            return false; // a native image without reflection
+        }
     }
 }

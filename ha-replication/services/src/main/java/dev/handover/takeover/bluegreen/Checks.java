@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -45,7 +46,13 @@ final class Checks {
             return problems;
         }
         TreeSet<String> versions = new TreeSet<>();
-        able.keySet().forEach(node -> versions.add(versionOf(node, evidence)));
+        Set<String> reused = new TreeSet<>(); // only the build distinguishes versions whose name both colours have
+        evidence.reports().values().stream()
+                .filter(report -> !report.colour().equals(colour))
+                .forEach(report -> reused.add(Release.nameOf(report.version())));
+        evidence.versionsOf(colour)
+                .forEach(version ->
+                        versions.add(reused.contains(Release.nameOf(version)) ? version : Release.nameOf(version)));
         if (versions.size() > 1) {
             problems.add("instances of colour " + colour + " run several versions, " + versions
                     + "; give all of them the same version");
@@ -227,8 +234,9 @@ final class Checks {
                 .toList();
     }
 
-    static String versionOf(NodeId node, Evidence evidence) {
-        InstanceReport report = evidence.reports().get(node);
-        return report == null ? "" : report.version();
+    /** Joins the first few reasons. */
+    static String words(List<String> reasons) {
+        return String.join("; ", reasons.subList(0, Math.min(5, reasons.size())))
+                + (reasons.size() > 5 ? "; and " + (reasons.size() - 5) + " more" : "");
     }
 }

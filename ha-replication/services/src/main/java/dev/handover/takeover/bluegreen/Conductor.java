@@ -244,14 +244,13 @@ final class Conductor {
         GroupStatus first = instance.logs().get(0).status();
         if (heard && !proposing && first.role() == Role.LEADER) {
             String live = initiallyLive == null ? instance.colour() : initiallyLive;
-            propose(
-                    RecordStore.NOT_EXISTING,
-                    SwitchRecord.first(
-                                    instance.groups(),
-                                    live,
-                                    instance.node().id(),
-                                    instance.environment().randomUuid())
-                            .knowing(live.equals(instance.colour()) ? instance.version() : ""));
+            SwitchRecord founded = SwitchRecord.first(
+                    instance.groups(),
+                    live,
+                    instance.node().id(),
+                    instance.environment().randomUuid());
+            Release wanted = Release.of(live, live.equals(instance.colour()) ? instance.version() : "");
+            propose(RecordStore.NOT_EXISTING, founded.with(founded.versions().wanting(wanted, null)));
         }
     }
 
@@ -338,12 +337,20 @@ final class Conductor {
                     SwitchRecord now = record;
                     if (now == null || stored.isEmpty() || stored.get().version() != version) {
                         again(change, result, left, earlier);
-                    } else if (earlier != null && now.nonce().equals(earlier.nonce())) {
+                    } else if (earlier != null
+                            && (now.nonce().equals(earlier.nonce()) || continuesOrder(now, earlier))) {
                         result.complete(now);
                     } else {
                         swap(change, result, left, now);
                     }
                 }));
+    }
+
+    /** An order ends so quickly that another instance may have written the record again. */
+    private static boolean continuesOrder(SwitchRecord now, SwitchRecord earlier) {
+        Switching order = earlier.last();
+        Switching last = now.last();
+        return order != null && last != null && !order.trial() && order.id().equals(last.id());
     }
 
     private void swap(

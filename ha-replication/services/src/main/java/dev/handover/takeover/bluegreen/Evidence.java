@@ -103,11 +103,19 @@ record Evidence(
 
     /** Returns the versions of the instances of a colour that are in sync. */
     SortedSet<String> versionsOf(String colour) {
+        return instancesOf(colour).stream().map(InstanceReport::version).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    Release running(String colour) {
+        return new Release(colour, List.copyOf(versionsOf(colour)));
+    }
+
+    /** Returns the reports of the instances of a colour that are in sync. */
+    List<InstanceReport> instancesOf(String colour) {
         Set<NodeId> instances = inSyncEverywhere(colour).keySet();
         return reports.values().stream()
                 .filter(report -> instances.contains(report.node()))
-                .map(InstanceReport::version)
-                .collect(Collectors.toCollection(TreeSet::new));
+                .toList();
     }
 
     /** Returns the nodes that are in sync in any group. */

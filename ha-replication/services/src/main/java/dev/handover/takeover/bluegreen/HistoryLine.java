@@ -2,6 +2,7 @@ package dev.handover.takeover.bluegreen;
 
 import dev.handover.event.HaEvent.SwitchStep;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * A step of a switch.
@@ -17,6 +18,25 @@ import java.time.Instant;
  */
 public record HistoryLine(
         long number, Instant at, SwitchStep step, String from, String to, String live, long generation, String detail) {
+    /** Returns the detail without the instance. */
+    String reason() {
+        return detail.substring(detail.indexOf(' ') + 1);
+    }
+
+    /** Returns the findings on which the last switch was committed; empty if there are none. */
+    static String comparison(List<HistoryLine> history) {
+        String found = "";
+        for (int place = 1; place < history.size(); place++) {
+            SwitchStep before = history.get(place - 1).step();
+            if (before.isLast()) {
+                found = "";
+            } else if (before == SwitchStep.BAKE && history.get(place).step() == SwitchStep.COMMIT) {
+                found = history.get(place).reason();
+            }
+        }
+        return found;
+    }
+
     String encode() {
         return at.toEpochMilli() + "|" + step + "|" + from + "|" + to + "|" + live + "|" + generation + "|" + detail;
     }

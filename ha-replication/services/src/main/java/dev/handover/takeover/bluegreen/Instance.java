@@ -16,6 +16,7 @@ import java.util.UUID;
  * The state and settings that the parts of one instance share.
  *
  * @param logs this node's replicas of the groups that every instance has, sorted by group
+ * @param version with the build, see {@link Release}
  * @param process random id that differs with every start
  * @param loop the thread of everything except hooks
  * @param environment that of the node. Its wall clock is for information only

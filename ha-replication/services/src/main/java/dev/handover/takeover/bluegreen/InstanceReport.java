@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * What an instance reports about itself, in a record that only it writes.
  *
  * @param process random id that differs with every start
+ * @param version with the build, see {@link Release}, so that earlier releases store both
  * @param featureLevel highest level that it supports
  * @param switchId the switch in which it takes part; null if none. The following values are about that switch
  * @param applied what it has applied of each group, while the switch is prepared
@@ -85,8 +86,34 @@ record InstanceReport(
      * @param bakedMillis how much of the bake time {@code since} covers
      * @param refuses whether the application takes no requests
      * @param overdue operations that hang in the new version, or that were slow in the old one before the switch
+     * @param standby null if an earlier release has written the report
      */
-    record Vitals(String unfit, boolean ready, long bakedMillis, boolean refuses, List<String> overdue) {}
+    record Vitals(
+            String unfit,
+            boolean ready,
+            long bakedMillis,
+            boolean refuses,
+            List<String> overdue,
+            @Nullable Standby standby,
+            Signals signals) {}
+
+    /**
+     * Whether an operator can go back to the instance.
+     *
+     * @param notReady the reason; empty if it is ready
+     * @param drained whether it needs a warm-up first
+     * @param wasLive whether this process has been live
+     */
+    record Standby(String notReady, boolean drained, boolean wasLive) {
+        static @Nullable Standby decode(Fields from) {
+            return from.has("notReady")
+                    ? new Standby(
+                            from.text("notReady"),
+                            Boolean.parseBoolean(from.text("drained")),
+                            Boolean.parseBoolean(from.text("wasLive")))
+                    : null;
+        }
+    }
 
     /** Creates a report without vitals. */
     InstanceReport(
@@ -140,6 +167,27 @@ record InstanceReport(
         return vitals == null ? "" : vitals.unfit();
     }
 
+    Signals signals() {
+        return vitals == null ? Signals.NONE : vitals.signals();
+    }
+
+    /** Returns whether the instance could become live without an operator. */
+    boolean isAvailable() {
+        return vitals != null && vitals.ready();
+    }
+
+    /** An earlier release does not say why it is not available, so it gets a warm-up after any drain. */
+    Standby standby() {
+        Standby reported = vitals == null ? null : vitals.standby();
+        if (reported != null) {
+            return reported;
+        }
+        return new Standby(
+                vitals != null && vitals.refuses() ? "it refuses traffic" : "",
+                !isAvailable() && before != null,
+                before != null);
+    }
+
     List<String> overdue() {
         return vitals == null ? List.of() : vitals.overdue();
     }
@@ -164,6 +212,13 @@ record InstanceReport(
         if (vitals != null) {
             fields.put("unfit", vitals.unfit()).put("ready", vitals.ready()).put("bakedMillis", vitals.bakedMillis());
             fields.put("refuses", vitals.refuses()).putAll("overdue", vitals.overdue());
+            vitals.signals().encode(fields);
+            Standby standby = vitals.standby();
+            if (standby != null) {
+                fields.put("notReady", standby.notReady())
+                        .put("drained", standby.drained())
+                        .put("wasLive", standby.wasLive());
+            }
         }
         applied.forEach((group, index) -> fields.put("applied." + group, index));
         return fields.encode();
@@ -199,7 +254,9 @@ record InstanceReport(
                                 Boolean.parseBoolean(fields.text("ready")),
                                 fields.number("bakedMillis"),
                                 fields.has("refuses") && Boolean.parseBoolean(fields.text("refuses")),
-                                fields.parts("overdue"))
+                                fields.parts("overdue"),
+                                Standby.decode(fields),
+                                Signals.decode(fields))
                         : null);
     }
 }

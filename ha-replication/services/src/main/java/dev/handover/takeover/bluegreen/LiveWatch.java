@@ -7,10 +7,14 @@ import dev.handover.replication.GroupStatus;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.internal.settings.ReplicaLimits;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import org.slf4j.Logger;
 
-/** Detects that the live colour has no instance that can serve. Used on the loop. */
+/** Detects that the live colour cannot serve, and that the wanted version can serve again. Used on the loop. */
 final class LiveWatch {
     private static final Logger LOG = Loggers.of(LiveWatch.class);
     /** Outlasts a garbage collection of the only live instance, and the delay of reports. */
@@ -24,6 +28,10 @@ final class LiveWatch {
 
     private final Instance instance;
     private final Duration warningDelay;
+    /** Since when each process of the wanted version has been ready. */
+    private final Map<UUID, Long> readySince = new HashMap<>();
+
+    private long liveSinceNanos;
     private long outageNanos;
     private boolean warned;
     private long servedNanos;
@@ -54,13 +62,34 @@ final class LiveWatch {
         return !outage.isEmpty() && instance.now() - unableNanos >= DELAY.toNanos();
     }
 
-    /** Returns the versions that were last seen live, with commas. */
-    String versions() {
-        return versions;
+    Reconciler.Observed observed(boolean available) {
+        long now = instance.now();
+        Duration ready = readySince.values().stream()
+                .map(since -> Duration.ofNanos(now - since))
+                .max(Duration::compareTo)
+                .orElse(null);
+        return new Reconciler.Observed(
+                available, mayStandIn(), versions, Duration.ofNanos(now - liveSinceNanos), ready);
+    }
+
+    private void watchWanted(SwitchRecord record, Evidence evidence, long now) {
+        Release wanted = record.versions().wanted();
+        if (record.generation() != generation) {
+            liveSinceNanos = now;
+        }
+        List<UUID> ready = wanted.colour().equals(record.live())
+                ? List.of()
+                : evidence.instancesOf(wanted.colour()).stream()
+                        .filter(report -> wanted.includes(report.colour(), report.version()) && report.isAvailable())
+                        .map(InstanceReport::process)
+                        .toList();
+        readySince.keySet().retainAll(ready);
+        ready.forEach(process -> readySince.putIfAbsent(process, now));
     }
 
     void tick(SwitchRecord record, Evidence evidence) {
         long now = instance.now();
+        watchWanted(record, evidence, now);
         Set<NodeId> live = evidence.inSyncEverywhere(record.live()).keySet();
         if (!evidence.inSyncEverywhere(instance.colour()).containsKey(evidence.self())
                 || evidence.refusesTraffic(evidence.self())) {

@@ -8,6 +8,7 @@ import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.logging.Loggers;
 import dev.handover.takeover.internal.SwitchRequest;
 import dev.handover.takeover.internal.SwitchRequest.State;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
@@ -16,13 +17,17 @@ import org.slf4j.Logger;
 /** Carries out the requests of {@code ha-admin switch}. Used on the loop. */
 final class OperatorRequests {
     private static final Logger LOG = Loggers.of(OperatorRequests.class);
+    /** Time in which better informed instances see a request, even if they poll a database. */
+    private static final Duration YIELD = Duration.ofSeconds(4);
 
     private final Instance instance;
     private final BlueGreen service;
+    private final Conductor conductor;
     private final String name;
     private boolean heard;
 
-    OperatorRequests(Instance instance, BlueGreen service) {
+    OperatorRequests(Instance instance, BlueGreen service, Conductor conductor) {
+        this.conductor = conductor;
         this.instance = instance;
         this.service = service;
         name = SwitchRequest.name(instance.service());
@@ -31,7 +36,11 @@ final class OperatorRequests {
     Registration watch() {
         return instance.records().watch(name, stored -> instance.loop().execute(() -> {
             if (heard) { // a request from before the start may be of any age
-                stored.ifPresent(this::take);
+                if (conductor.evidence().complete()) {
+                    stored.ifPresent(this::take);
+                } else {
+                    instance.loop().later(YIELD, () -> stored.ifPresent(this::take));
+                }
             }
             heard = true;
         }));
@@ -64,17 +73,39 @@ final class OperatorRequests {
         return switch (request.state()) {
             case SWITCH -> service.begin(service.plan(request.text()));
             case REHEARSE -> service.begin(service.plan(request.text()).asDryRun());
+            case RELEASE -> release(request.text());
+            case BACK -> service.beginRollBack();
+            case CONFIRM -> service.confirm();
             case APPROVE -> service.approve(SwitchStep.valueOf(request.text()));
             case ABORT -> service.abort(request.text());
             default -> CompletableFuture.completedFuture(service.status());
         };
     }
 
+    private CompletableFuture<SwitchStatus> release(String colour) {
+        SwitchRecord record = conductor.record();
+        if (record == null
+                || (record.open() == null
+                        && !record.live().equals(colour)
+                        && !Reconciler.isNew(colour, record, conductor.evidence()))) {
+            throw new SwitchRefusedException("[" + instance.service() + "] " + colour
+                    + " does not run only a new version, but "
+                    + conductor.evidence().versionsOf(colour) + "; deploy one and " + SwitchRequest.NOT_DEPLOYED);
+        }
+        return service.begin(service.plan(colour));
+    }
+
     private static String describe(SwitchStatus status) {
         return Objects.toString(status.live(), "no colour") + " is live"
                 + (status.step() == null
                         ? ""
-                        : "; switch to " + status.to() + ": " + status.step() + ", " + status.reason());
+                        : "; switch to " + status.to() + ": " + status.step() + ", " + status.reason())
+                + (status.standIn().isEmpty() ? "" : SwitchRequest.WARNING + status.standIn())
+                + SwitchRequest.WAY_BACK
+                + (status.wayBack().isOpen()
+                        ? "open, to " + status.wayBack().colour() + " "
+                                + status.wayBack().version()
+                        : SwitchRequest.CLOSED + status.wayBack().obstacle());
     }
 
     private static byte[] failed(SwitchRequest request, Throwable failure) {

@@ -10,7 +10,6 @@ import dev.handover.takeover.bluegreen.InstanceReport.Vitals;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -36,8 +35,13 @@ final class Participant {
     private final HookThread hooks;
     private final ReportWriter writer;
     private final GroupSetting<Boolean> levelHeld;
-    private final Fitness fitness;
+    private final ReplicaHealth replicas;
     private final boolean asksWhenIdle;
+    private final List<String> ignoredSignals;
+    private final BalancerCheck balancer;
+    private Signals signals = Signals.NONE;
+    private String notReady = "its readiness is not known yet";
+    private boolean wasLive;
     private InstanceReport report;
     private String unfit = "it is starting";
     private @Nullable UUID switchId;
@@ -53,10 +57,17 @@ final class Participant {
     private List<String> overdue = List.of();
 
     /** @param asksWhenIdle whether the readiness of an instance that is not live is also needed between switches */
-    Participant(Instance instance, HookThread hooks, boolean asksWhenIdle) {
+    Participant(
+            Instance instance,
+            HookThread hooks,
+            boolean asksWhenIdle,
+            List<String> ignoredSignals,
+            BalancerCheck balancer) {
+        this.ignoredSignals = ignoredSignals;
+        this.balancer = balancer;
         this.asksWhenIdle = asksWhenIdle;
         levelHeld = new GroupSetting<>(instance.node()::holdFeatureLevel);
-        fitness = new Fitness(instance);
+        replicas = new ReplicaHealth(instance);
         askedNanos = instance.now() - REFRESH.toNanos();
         this.instance = instance;
         this.hooks = hooks;
@@ -76,8 +87,24 @@ final class Participant {
     }
 
     private void publish() {
-        writer.write(report.with(
-                new Vitals(unfit, isAvailable(), TimeUnit.NANOSECONDS.toMillis(bakedNanos), refuses, overdue)));
+        writer.write(report.with(new Vitals(
+                unfit,
+                isAvailable(),
+                TimeUnit.NANOSECONDS.toMillis(bakedNanos),
+                refuses,
+                overdue,
+                new InstanceReport.Standby(whyNotReady(), drained, wasLive),
+                signals)));
+    }
+
+    /** The readiness of a drained instance counts only after its next warm-up. */
+    private String whyNotReady() {
+        if (instance.node().isDraining()) {
+            return "an operator has drained it; resume it";
+        } else if (drained) {
+            return "";
+        }
+        return notReady.isEmpty() && refuses ? "it refuses traffic" : notReady;
     }
 
     /** Returns whether this instance could become live without an operator. */
@@ -105,8 +132,15 @@ final class Participant {
 
     void tick(@Nullable SwitchRecord record, Evidence evidence) {
         List<ReplicatedLog> covered = instance.covered();
-        unfit = fitness.problem(covered);
+        unfit = replicas.problem(covered);
         refuses = refusesTraffic();
+        instance.traffic().tick();
+        boolean isLive = record != null && record.live().equals(instance.colour());
+        balancer.update(isLive, unfit.isEmpty() && !refuses && !drained);
+        if (isLive) {
+            wasLive = true;
+            notReady = "";
+        }
         writer.restore(evidence.reports().get(evidence.self()));
         if (record == null) {
             levelHeld.apply(instance.logs(), true);
@@ -119,6 +153,7 @@ final class Participant {
         if (current == null) {
             if (step != null) {
                 step = null;
+                signals = Signals.NONE;
                 hooks.cancel("the switch has ended");
             }
             askWhileIdle(record);
@@ -128,6 +163,11 @@ final class Participant {
         if (!current.id().equals(switchId) || current.step() != step) {
             entered(current);
         }
+        takePart(record, current);
+        publish();
+    }
+
+    private void takePart(SwitchRecord record, Switching current) {
         boolean isNew = instance.colour().equals(current.to());
         boolean isOld = instance.colour().equals(current.from());
         switch (current.step()) {
@@ -135,6 +175,8 @@ final class Participant {
             case WARM -> {
                 if (isNew && !begun) {
                     warmUp(current);
+                } else if (isNew && !current.trial()) {
+                    gate(current, false);
                 }
             }
             case GATE -> {
@@ -146,20 +188,21 @@ final class Participant {
             case BAKE -> {
                 if (isNew) {
                     gate(current, false); // the analysis compares the breakers
+                } else if (!wasLive) {
+                    askWhileIdle(record);
                 }
                 if (isNew || isOld) { // compares the new version with what the old one still answers
                     sample(current);
                 }
             }
             case DRAIN -> {
-                if (isOld && !begun) {
+                if (isOld && !begun && balancer.hasMovedOn()) {
                     drain(current);
                 }
             }
             case COMMIT -> askWhileIdle(record);
             case SWITCH, ROLL_BACK, COMMITTED, ROLLED_BACK, ABORTED, REHEARSED -> {}
         }
-        publish();
     }
 
     private void entered(Switching current) {
@@ -167,6 +210,8 @@ final class Participant {
         if (!current.id().equals(switchId)) {
             hooks.cancel("another switch has begun");
             switchId = current.id();
+            signals = Signals.NONE;
+            instance.traffic().markJobs();
             overdue = List.of();
             report = new InstanceReport(
                     report.node(),
@@ -191,10 +236,13 @@ final class Participant {
         if (step == SwitchStep.BAKE) {
             long settling = Math.min(
                     LONGEST_SETTLING.toNanos(), current.plan().bakeTime().toNanos() / 3);
-            instance.traffic().mark(settling);
+            instance.traffic().mark(settling, current.plan().bakeTime().toNanos() / 2);
         }
         if (report.before() == null && current.step().compareTo(SwitchStep.GATE) > 0) {
             overdue = instance.colour().equals(current.from()) ? overdueOperations(0) : List.of();
+            signals = current.trial() && instance.colour().equals(current.from())
+                    ? instance.traffic().baseline()
+                    : Signals.NONE;
             int open = openBreakers();
             report = traffic(
                     instance.traffic().between(stepSinceNanos - BASELINE.toNanos(), stepSinceNanos, open), null);
@@ -219,7 +267,6 @@ final class Participant {
 
     private void warmUp(Switching current) {
         begun = true;
-        drained = false;
         Duration time = current.plan().timeout(SwitchStep.WARM);
         LOG.info("{} warms up for the switch to {}", instance.label(), current.to());
         hooks.run(
@@ -229,15 +276,20 @@ final class Participant {
                     instance.hooks().warmUp(time);
                     return Task.done();
                 },
-                ended -> ended(current, with(report.applied(), ended, report.gate(), report.drain())));
+                ended -> {
+                    if (drained && ended.isDone()) {
+                        drained = false;
+                        notReady = "it has just warmed up";
+                    }
+                    ended(current, with(report.applied(), ended, report.gate(), report.drain()));
+                });
     }
 
     private void askWhileIdle(SwitchRecord record) {
-        Switching last = record.last();
-        boolean awaitsRollBack = last != null
-                && last.step() == SwitchStep.ABORTED
-                && record.live().equals(last.to());
-        if ((asksWhenIdle || awaitsRollBack) && !drained && !record.live().equals(instance.colour())) {
+        Versions versions = record.versions();
+        boolean mayReturn = versions.wanted().includes(instance.colour(), instance.version())
+                || versions.isPrevious(instance.colour(), instance.version());
+        if ((asksWhenIdle || mayReturn) && !drained && !record.live().equals(instance.colour())) {
             askReadiness(false, answer -> {});
         } else {
             ready = false;
@@ -262,14 +314,16 @@ final class Participant {
                 GATE_CHECK,
                 () -> {
                     int open = countsBreakers ? openBreakers() : 0;
-                    Optional<String> notReady = instance.hooks().notReady();
-                    return notReady.map(Task::failed)
+                    return instance.hooks()
+                            .notReady()
+                            .map(Task::failed)
                             .orElseGet(
                                     () -> open == 0 ? Task.done() : Task.failed(open + " circuit breakers are open"));
                 },
                 answer -> {
                     if (step == askedIn) {
                         ready = answer.isDone();
+                        notReady = answer.isDone() ? "" : "it is not ready: " + answer.detail();
                         result.accept(answer);
                     }
                 });
@@ -308,6 +362,7 @@ final class Participant {
             }
             refreshedNanos = now;
             int open = openBreakers();
+            signals = instance.traffic().signalsSinceMark(signals, ignoredSignals);
             report = traffic(report.before(), instance.traffic().sinceMark(open));
         }
     }

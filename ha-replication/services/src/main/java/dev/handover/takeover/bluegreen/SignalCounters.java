@@ -100,6 +100,10 @@ final class SignalCounters {
                 });
     }
 
+    void declare(String signal) {
+        add(shortened(signal));
+    }
+
     private static String shortened(String signal) {
         return signal.length() <= LONGEST_NAME
                 ? signal
@@ -157,7 +161,7 @@ final class SignalCounters {
     synchronized Map<String, Outcomes> sinceMark() {
         Map<String, Outcomes> since = new TreeMap<>();
         counters.forEach((name, counter) -> since.put(name, counter.total().minus(counter.marked)));
-        since.values().removeIf(Outcomes.NONE::equals);
+        since.entrySet().removeIf(Signals::isUnusedRoute);
         return since;
     }
 }

@@ -49,6 +49,11 @@ record Signals(
         return signal.startsWith(JOB);
     }
 
+    /** A job is reported without a run, too, so that the result can name it. */
+    static boolean isUnusedRoute(Map.Entry<String, Outcomes> signal) {
+        return signal.getValue().all() == 0 && !isJob(signal.getKey());
+    }
+
     Outcomes since(String signal) {
         return since.getOrDefault(signal, Outcomes.NONE);
     }
@@ -118,7 +123,7 @@ record Signals(
             since.put(parts[4], Outcomes.decode(parts[3]));
         }
         before.values().removeIf(Baseline.NONE::equals);
-        since.values().removeIf(Outcomes.NONE::equals);
+        since.entrySet().removeIf(Signals::isUnusedRoute);
         return new Signals(
                 before,
                 from.number("signals.beforeMillis"),

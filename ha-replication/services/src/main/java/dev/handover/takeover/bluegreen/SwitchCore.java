@@ -12,6 +12,7 @@ import static dev.handover.event.HaEvent.SwitchStep.ROLLED_BACK;
 import static dev.handover.event.HaEvent.SwitchStep.ROLL_BACK;
 import static dev.handover.event.HaEvent.SwitchStep.SWITCH;
 import static dev.handover.event.HaEvent.SwitchStep.WARM;
+import static dev.handover.takeover.bluegreen.Checks.words;
 
 import dev.handover.NodeId;
 import dev.handover.SwitchRefusedException;
@@ -27,7 +28,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +37,6 @@ import org.jspecify.annotations.Nullable;
  * failure.
  */
 final class SwitchCore {
-    /** Minimum number of requests to the old version for a comparison in the same period. */
-    private static final long LEAST_MEANWHILE = 200;
     /** A commit needs a newer report of every new instance. They report twice a second during the bake time. */
     private static final Duration FRESH = Duration.ofSeconds(3);
     /** An older report causes a roll-back. */
@@ -71,12 +69,9 @@ final class SwitchCore {
         if (!evidence.complete()) {
             return Decision.waiting("this instance does not know all instances and groups yet");
         }
-        return new Deciding(record, current, evidence).next();
-    }
-
-    /** Returns whether the new colour is already live, so that a failure needs a {@link SwitchStep#ROLL_BACK}. */
-    private static boolean switchedAlready(SwitchStep step) {
-        return step == SWITCH || step == BAKE;
+        return current.trial()
+                ? new Deciding(record, current, evidence).next()
+                : Orders.carryOut(record, current, evidence);
     }
 
     /** Returns whether an instance of the colour could lead every group. */
@@ -111,8 +106,7 @@ final class SwitchCore {
 
         Decision next() {
             HistoryLine rollBack = record.begunRollBack();
-            if (rollBack != null
-                    && switchedAlready(current.step())) { // live again only because the old colour was lost
+            if (rollBack != null && current.isOnProbation()) { // live again only because the old colour was lost
                 return back(rollBack.detail());
             }
             boolean uncommitted = EnumSet.of(WARM, GATE, SWITCH, BAKE).contains(current.step());
@@ -145,7 +139,7 @@ final class SwitchCore {
             evidence.reports().values().stream()
                     .filter(report -> report.colour().equals(current.from()))
                     .forEach(report -> old.add(report.version()));
-            String version = Checks.versionOf(participants.firstKey(), evidence);
+            String version = evidence.running(current.to()).version();
             Switching prepared = current.withParticipants(participants, String.join(",", old), version);
             return enter(prepared, WARM, participants.keySet() + " in version " + version + " are in sync");
         }
@@ -198,12 +192,7 @@ final class SwitchCore {
                 return back("no longer ready: " + words(unready));
             }
             Duration baked = Duration.ofNanos(evidence.inStepNanos());
-            Finding finding;
-            try {
-                finding = analysis.judge(old(), sum(current.to(), InstanceReport::since), baked);
-            } catch (RuntimeException e) {
-                finding = new Finding(Verdict.UNDECIDED, "the analysis threw " + e);
-            }
+            Finding finding = new Comparison(analysis, current, evidence).judge();
             if (finding.verdict() == Verdict.FAIL) {
                 return back(finding.reason());
             }
@@ -302,33 +291,6 @@ final class SwitchCore {
                     .toList();
         }
 
-        /**
-         * Returns the traffic of the old version for the comparison: in the same period if it still answers enough
-         * requests, otherwise before the switch.
-         */
-        private TrafficSample old() {
-            TrafficSample meanwhile = sum(current.from(), InstanceReport::since);
-            long enough = Math.max(
-                    LEAST_MEANWHILE, sum(current.to(), InstanceReport::since).requests() / 10);
-            TrafficSample before = sum(current.from(), InstanceReport::before);
-            // The new version leads, so it can cause the old one's errors. They must not excuse its own.
-            boolean unharmed = meanwhile.errorRate() <= before.errorRate() + 0.01;
-            return meanwhile.requests() >= enough && unharmed ? meanwhile : before;
-        }
-
-        private TrafficSample sum(String colour, Function<InstanceReport, @Nullable TrafficSample> part) {
-            TrafficSample sum = TrafficSample.none();
-            for (InstanceReport report : evidence.reports().values()) {
-                TrafficSample sample = part.apply(report);
-                if (sample != null
-                        && report.takesPartIn(current)
-                        && report.colour().equals(colour)) {
-                    sum = sum.plus(sample);
-                }
-            }
-            return sum;
-        }
-
         private Duration timeout() {
             return current.plan().timeout(current.step());
         }
@@ -356,7 +318,7 @@ final class SwitchCore {
         }
 
         private Decision back(String why) {
-            if (!switchedAlready(current.step())) {
+            if (!current.isOnProbation()) {
                 return to(withSeenVersions(current, evidence), ABORTED, why);
             }
             if (isServedBy(current.from(), evidence)) {
@@ -368,19 +330,8 @@ final class SwitchCore {
         }
 
         private Decision to(Switching from, SwitchStep next, String why) {
-            return new Decision(
-                    record.with(
-                            from.at(next, why),
-                            evidence.self(),
-                            evidence.at(),
-                            evidence.ids().get()),
-                    "");
+            return new Decision(record.with(from.at(next, why), evidence), "");
         }
-    }
-
-    private static String words(List<String> reasons) {
-        return String.join("; ", reasons.subList(0, Math.min(5, reasons.size())))
-                + (reasons.size() > 5 ? "; and " + (reasons.size() - 5) + " more" : "");
     }
 
     // ---- requests
@@ -411,18 +362,15 @@ final class SwitchCore {
                 evidence.ids().get(),
                 plan,
                 record.live(),
-                "",
+                evidence.running(record.live()).version(),
                 "",
                 PREPARE,
                 Collections.emptySet(),
                 new TreeMap<>(),
                 (plan.dryRun() ? "dry run " : "") + "requested by " + by,
-                Collections.emptyMap());
-        return record.with(
-                withSeenVersions(begun, evidence),
-                evidence.self(),
-                evidence.at(),
-                evidence.ids().get());
+                Collections.emptyMap(),
+                true);
+        return record.with(withSeenVersions(begun, evidence), evidence);
     }
 
     /**
@@ -450,20 +398,20 @@ final class SwitchCore {
             throw new SwitchRefusedException("[" + service + "] the switch to " + current.to()
                     + " is committed; switch back to " + current.from() + " instead");
         }
+        if (!current.trial()) {
+            throw new SwitchRefusedException("[" + service + "] the way back to " + current.to()
+                    + " cannot be aborted; wait for its end, and switch again");
+        }
         if (current.step() == ROLL_BACK) {
             throw new SwitchRefusedException("[" + service + "] the switch is already being rolled back");
         }
-        SwitchStep next = switchedAlready(current.step()) ? ROLL_BACK : ABORTED;
+        SwitchStep next = current.isOnProbation() ? ROLL_BACK : ABORTED;
         if (next == ROLL_BACK && evidence.complete() && !isServedBy(current.from(), evidence)) {
             throw new SwitchRefusedException("[" + service + "] no instance of colour " + current.from()
                     + " is in sync in every group, so no instance could serve after a roll-back; start one"
                     + " and wait until it is in sync");
         }
-        return record.with(
-                withSeenVersions(current, evidence).at(next, "aborted: " + why),
-                evidence.self(),
-                evidence.at(),
-                evidence.ids().get());
+        return record.with(withSeenVersions(current, evidence).at(next, "aborted: " + why), evidence);
     }
 
     private static Switching required(String service, SwitchRecord record) {
@@ -483,8 +431,10 @@ final class SwitchCore {
         if (!evidence.groups().isEmpty()) {
             order.addAll(evidence.groups().get(0).inSync());
         }
+        // An earlier release would treat an order as a trial.
+        String first = current.trial() || !Release.hasBuild(current.toVersion()) ? current.from() : current.to();
         order.sort((one, other) -> {
-            int byColour = Boolean.compare(evidence.isOf(other, current.from()), evidence.isOf(one, current.from()));
+            int byColour = Boolean.compare(evidence.isOf(other, first), evidence.isOf(one, first));
             return byColour != 0 ? byColour : one.compareTo(other);
         });
         int place = order.indexOf(evidence.self());

@@ -3,7 +3,6 @@ package dev.handover.takeover.bluegreen;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.event.HaEvent.SwitchStep;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param history latest steps of all switches, newest last
  * @param by instance that wrote this record
  * @param nonce distinguishes this proposal from all others
- * @param versions an earlier release drops them when it writes the record, except for those of the last switch
+ * @param versions which version is wanted, whichever colour is live
  */
 record SwitchRecord(
         List<GroupId> groups,
@@ -52,7 +51,6 @@ record SwitchRecord(
     SwitchRecord {
         groups = groups.stream().sorted().toList();
         history = List.copyOf(history);
-        versions = versions.after(last);
     }
 
     /** Returns the record's name in the store. */
@@ -61,12 +59,11 @@ record SwitchRecord(
     }
 
     static SwitchRecord first(List<GroupId> groups, String live, NodeId by, UUID nonce) {
-        return new SwitchRecord(groups, live, 1, null, List.of(), by, nonce, Versions.NONE);
+        return new SwitchRecord(groups, live, 1, null, List.of(), by, nonce, Versions.first(live));
     }
 
-    /** Returns the record in which the version is not new. */
-    SwitchRecord knowing(String version) {
-        return new SwitchRecord(groups, live, generation, last, history, by, nonce, versions.knowing(version));
+    SwitchRecord with(Versions next) {
+        return new SwitchRecord(groups, live, generation, last, history, by, nonce, next);
     }
 
     /** Returns the open switch; null if there is none. */
@@ -91,7 +88,8 @@ record SwitchRecord(
     }
 
     /** Returns the record with the switch at its next step. Some steps also change the live colour. */
-    SwitchRecord with(Switching next, NodeId author, Instant at, UUID newNonce) {
+    SwitchRecord with(Switching next, Evidence evidence) {
+        NodeId author = evidence.self();
         String nextLive =
                 switch (next.step()) {
                     case SWITCH -> next.to();
@@ -103,7 +101,7 @@ record SwitchRecord(
         long number = lines.isEmpty() ? 1 : lines.get(lines.size() - 1).number() + 1;
         lines.add(new HistoryLine(
                 number,
-                at,
+                evidence.at(),
                 next.step(),
                 next.from(),
                 next.to(),
@@ -111,7 +109,15 @@ record SwitchRecord(
                 nextGeneration,
                 author + ": " + next.reason()));
         List<HistoryLine> kept = lines.subList(Math.max(0, lines.size() - KEPT), lines.size());
-        return new SwitchRecord(groups, nextLive, nextGeneration, next, kept, author, newNonce, versions);
+        return new SwitchRecord(
+                groups,
+                nextLive,
+                nextGeneration,
+                next,
+                kept,
+                author,
+                evidence.ids().get(),
+                next.trial() ? versions.after(next) : versions);
     }
 
     /** Returns the record with an approval. No step begins. */
@@ -137,10 +143,9 @@ record SwitchRecord(
                 .putAll("groups", groups)
                 .put("live", live)
                 .put("generation", generation)
-                .putAll("versions.known", versions.known())
-                .putAll("versions.rejected", versions.rejected())
                 .put("by", by)
                 .put("nonce", nonce);
+        versions.encode(fields);
         history.forEach(line -> fields.put("history." + line.number(), line.encode()));
         if (last != null) {
             last.encode(fields);
@@ -160,14 +165,15 @@ record SwitchRecord(
         fields.keys(prefix).stream().map(Long::parseLong).sorted().forEach(number -> {
             history.add(HistoryLine.decode(number, fields.text(prefix + number)));
         });
+        Switching last = fields.has("switch.id") ? Switching.decode(fields) : null;
         return new SwitchRecord(
                 fields.parts("groups").stream().map(GroupId::of).toList(),
                 fields.text("live"),
                 fields.number("generation"),
-                fields.has("switch.id") ? Switching.decode(fields) : null,
+                last,
                 history,
                 NodeId.of(fields.text("by")),
                 fields.uuid("nonce"),
-                new Versions(fields.parts("versions.known"), fields.parts("versions.rejected")));
+                Versions.decode(fields, last, history));
     }
 }

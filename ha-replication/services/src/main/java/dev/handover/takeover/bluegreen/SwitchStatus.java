@@ -6,7 +6,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an instance knows about its service, as it last saw the record.
+ * What an instance knows about its service, as it last saw the record. It may gain components.
  *
  * @param colour colour of this instance
  * @param version version of this instance
@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param reason why that step began, or what the switch waits for; empty before the first
  * @param approvals steps of an open switch that still need an approval
  * @param history what happened, the newest last
+ * @param wanted colour of the version that was last committed, or chosen by an operator; null if unknown
+ * @param wantedVersion that version as {@code NAME@BUILD}; empty if unknown
+ * @param standIn cause and remedy while another version serves in its place; otherwise empty
+ * @param wayBack what {@link BlueGreen#rollBack} would do
  */
 public record SwitchStatus(
         String colour,
@@ -29,7 +33,56 @@ public record SwitchStatus(
         @Nullable String to,
         String reason,
         Set<SwitchStep> approvals,
-        List<HistoryLine> history) {
+        List<HistoryLine> history,
+        @Nullable String wanted,
+        String wantedVersion,
+        String standIn,
+        WayBack wayBack) {
+    /**
+     * The way back to the previous version.
+     *
+     * @param colour its colour; null if there is no such version
+     * @param version as {@code NAME@BUILD}; empty if there is none
+     * @param obstacle cause and remedy if the way is closed; otherwise empty
+     */
+    public record WayBack(@Nullable String colour, String version, String obstacle) {
+        static final WayBack UNKNOWN = new WayBack(null, "", "the live colour is not known yet");
+
+        /** Returns whether an operator can go back now. */
+        public boolean isOpen() {
+            return obstacle.isEmpty();
+        }
+    }
+
+    /** Creates a status in which the live colour is wanted, and the way back is closed. */
+    public SwitchStatus(
+            String colour,
+            String version,
+            @Nullable String live,
+            long generation,
+            @Nullable SwitchStep step,
+            @Nullable String from,
+            @Nullable String to,
+            String reason,
+            Set<SwitchStep> approvals,
+            List<HistoryLine> history) {
+        this(
+                colour,
+                version,
+                live,
+                generation,
+                step,
+                from,
+                to,
+                reason,
+                approvals,
+                history,
+                live,
+                "",
+                "",
+                WayBack.UNKNOWN);
+    }
+
     /** Returns whether this instance has the live colour, as far as it knows. */
     public boolean isLive() {
         return colour.equals(live);

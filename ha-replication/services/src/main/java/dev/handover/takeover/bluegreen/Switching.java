@@ -15,7 +15,7 @@ import java.util.UUID;
  * The last switch of a service, open or ended.
  *
  * @param from live colour when it began
- * @param fromVersion versions of that colour when the switch left {@link SwitchStep#PREPARE}; empty before
+ * @param fromVersion versions of that colour at the end of {@link SwitchStep#PREPARE}, with commas
  * @param toVersion version of the new colour; before, all that it was seen with, with commas
  * @param step the present or final step
  * @param approved approved steps
@@ -24,6 +24,7 @@ import java.util.UUID;
  * @param reason why the step began
  * @param context context of the caller, such as a trace, as {@link dev.handover.event.EventBus#carried} returns it;
  *     decisions do not depend on it
+ * @param trial whether the new version is judged; false for an order, a take-over and a return
  */
 record Switching(
         UUID id,
@@ -35,13 +36,38 @@ record Switching(
         Set<SwitchStep> approved,
         SortedMap<NodeId, UUID> participants,
         String reason,
-        Map<String, String> context) {
+        Map<String, String> context,
+        boolean trial) {
     Switching {
         context = Collections.unmodifiableMap(new TreeMap<>(context));
         Set<SwitchStep> copy = EnumSet.noneOf(SwitchStep.class);
         copy.addAll(approved);
         approved = Collections.unmodifiableSet(copy);
         participants = Collections.unmodifiableSortedMap(new TreeMap<>(participants));
+    }
+
+    /** Returns a switch without a trial. It uses the same steps, because earlier releases know no others. */
+    static Switching direct(Release from, Release to, String why, Evidence evidence) {
+        return new Switching(
+                evidence.ids().get(),
+                SwitchPlan.to(to.colour()),
+                from.colour(),
+                from.version(),
+                to.version(),
+                SwitchStep.SWITCH,
+                Set.of(),
+                evidence.inSyncEverywhere(to.colour()),
+                why,
+                Map.of(),
+                false);
+    }
+
+    Release source() {
+        return Release.of(from, fromVersion);
+    }
+
+    Release target() {
+        return Release.of(to(), toVersion);
     }
 
     String to() {
@@ -57,6 +83,11 @@ record Switching(
         return isOpen() && step != SwitchStep.COMMIT && step != SwitchStep.DRAIN;
     }
 
+    /** Returns whether the new colour is live, but not committed. */
+    boolean isOnProbation() {
+        return step == SwitchStep.SWITCH || step == SwitchStep.BAKE;
+    }
+
     /** Returns the steps that still need an approval. */
     Set<SwitchStep> approvals() {
         Set<SwitchStep> open = new TreeSet<>();
@@ -68,22 +99,23 @@ record Switching(
     }
 
     Switching at(SwitchStep next, String why) {
-        return new Switching(id, plan, from, fromVersion, toVersion, next, approved, participants, why, context);
+        return new Switching(id, plan, from, fromVersion, toVersion, next, approved, participants, why, context, trial);
     }
 
     Switching in(Map<String, String> caller) {
-        return new Switching(id, plan, from, fromVersion, toVersion, step, approved, participants, reason, caller);
+        return new Switching(
+                id, plan, from, fromVersion, toVersion, step, approved, participants, reason, caller, trial);
     }
 
     Switching withParticipants(SortedMap<NodeId, UUID> nodes, String oldVersions, String newVersion) {
-        return new Switching(id, plan, from, oldVersions, newVersion, step, approved, nodes, reason, context);
+        return new Switching(id, plan, from, oldVersions, newVersion, step, approved, nodes, reason, context, trial);
     }
 
     Switching withApproval(SwitchStep approval) {
         Set<SwitchStep> more = EnumSet.noneOf(SwitchStep.class);
         more.addAll(approved);
         more.add(approval);
-        return new Switching(id, plan, from, fromVersion, toVersion, step, more, participants, reason, context);
+        return new Switching(id, plan, from, fromVersion, toVersion, step, more, participants, reason, context, trial);
     }
 
     void encode(Fields into) {
@@ -92,6 +124,7 @@ record Switching(
                 .put("switch.fromVersion", fromVersion)
                 .put("switch.toVersion", toVersion)
                 .put("switch.step", step)
+                .put("switch.trial", trial)
                 .putAll("switch.approved", approved)
                 .put("switch.reason", reason);
         participants.forEach((node, process) -> into.put("switch.participant." + node, process));
@@ -119,6 +152,7 @@ record Switching(
                 approved,
                 participants,
                 from.text("switch.reason"),
-                context);
+                context,
+                Boolean.parseBoolean(from.text("switch.trial", "true")));
     }
 }

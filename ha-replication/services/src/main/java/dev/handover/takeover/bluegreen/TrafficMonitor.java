@@ -164,6 +164,11 @@ public final class TrafficMonitor {
         signals.count(Signals.JOB + job, failed ? Outcomes.Kind.FAILED : Outcomes.Kind.SUCCEEDED);
     }
 
+    /** Declares a job before its first run, so that the result of a switch names it if it did not run. */
+    public void declareJob(String job) {
+        signals.declare(Signals.JOB + job);
+    }
+
     private void count(String signal, long nanos, Outcomes.Kind kind) {
         long now = nanoTime.getAsLong();
         Begun marked = begun;

@@ -61,6 +61,19 @@ public record TrafficSample(long requests, long errors, long[] latencies, int op
         return slower;
     }
 
+    TrafficSample withLatenciesOf(TrafficSample other) {
+        return new TrafficSample(requests, errors, other.latencies, openBreakers);
+    }
+
+    /** Returns the sample with each latency doubled that many times. */
+    TrafficSample slowerBy(int octaves) {
+        long[] slower = new long[BUCKETS];
+        for (int bucket = 0; bucket < latencies.length; bucket++) {
+            slower[Math.min(BUCKETS - 1, bucket + octaves * PER_OCTAVE)] += latencies[bucket];
+        }
+        return new TrafficSample(requests, errors, slower, openBreakers);
+    }
+
     /** Returns the sum of both samples. */
     public TrafficSample plus(TrafficSample other) {
         long[] sum = Arrays.copyOf(latencies, BUCKETS);

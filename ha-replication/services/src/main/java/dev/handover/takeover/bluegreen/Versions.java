@@ -6,56 +6,132 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest versions of a service, oldest first, for what happens without an operator.
+ * Which version should serve, and what is known about the others. Only a commit or an operator changes the wanted one.
  *
- * @param known versions that were live or tried; no switch to them begins by itself
- * @param rejected {@code COLOUR:VERSION} of instances whose last switch has failed; they do not take over
+ * @param previous what served before the wanted version; null if there is nothing to go back to
+ * @param standIns number of take-overs from the wanted version since it last served for a long time
+ * @param known versions that were wanted or tried, oldest first; no switch to them begins by itself
+ * @param rejected {@code COLOUR:VERSION} of versions that have failed or that an operator has left; they do not take over
  */
-record Versions(List<String> known, List<String> rejected) {
-    static final Versions NONE = new Versions(List.of(), List.of());
+record Versions(Release wanted, @Nullable Release previous, int standIns, List<String> known, List<String> rejected) {
     private static final int KEPT = 64;
+
+    static Versions first(String colour) {
+        return new Versions(Release.of(colour, ""), null, 0, List.of(), List.of());
+    }
 
     boolean isRejected(String colour, String version) {
         return rejected.contains(colour + ":" + version);
     }
 
-    Versions knowing(String version) {
-        return new Versions(plus(known, version), rejected);
+    boolean isRejected(Release release) {
+        return release.versions().stream().anyMatch(version -> isRejected(release.colour(), version));
     }
 
-    /** Adds what a switch has shown. Repeating this changes nothing. */
-    Versions after(@Nullable Switching last) {
-        if (last == null
-                || (last.plan().dryRun() && last.step() != SwitchStep.ABORTED)
-                || last.toVersion().isEmpty()) {
-            return this;
-        }
-        List<String> all = known;
-        for (String version : (last.fromVersion() + "," + last.toVersion()).split(",", -1)) {
-            all = plus(all, version);
-        }
-        List<String> tried = Stream.of(last.toVersion().split(",", -1))
-                .map(version -> last.to() + ":" + version)
-                .toList();
-        List<String> failed = rejected;
-        for (String one : tried) {
-            failed = plus(failed, one);
-        }
+    boolean isPrevious(String colour, String version) {
+        return previous != null && previous.includes(colour, version);
+    }
+
+    Versions knowing(List<String> versions) {
+        return new Versions(wanted, previous, standIns, plus(known, versions), rejected);
+    }
+
+    Versions wanting(Release next, @Nullable Release before) {
+        List<String> forgiven = entries(next);
         return new Versions(
-                all,
-                switch (last.step()) {
-                    case ROLL_BACK, ROLLED_BACK, ABORTED -> failed;
-                    case COMMIT, DRAIN, COMMITTED ->
-                        rejected.stream().filter(one -> !tried.contains(one)).toList();
-                    default -> rejected;
-                });
+                next,
+                before,
+                0,
+                plus(known, next.versions()),
+                rejected.stream().filter(one -> !forgiven.contains(one)).toList());
     }
 
-    private static List<String> plus(List<String> list, String added) {
-        if (added.isEmpty() || list.contains(added)) {
-            return list;
-        }
-        return Stream.concat(list.stream().skip(list.size() < KEPT ? 0 : 1), Stream.of(added))
+    /** The wanted version is never rejected. */
+    Versions rejecting(Release failed) {
+        List<String> spared = entries(wanted);
+        List<String> added =
+                entries(failed).stream().filter(one -> !spared.contains(one)).toList();
+        return new Versions(wanted, previous, standIns, plus(known, failed.versions()), plus(rejected, added));
+    }
+
+    Versions withStandIns(int number) {
+        return new Versions(wanted, previous, number, known, rejected);
+    }
+
+    /** Adds what a step of a trial has shown. */
+    Versions after(Switching trial) {
+        Release tried = trial.target();
+        Release old = trial.source();
+        return switch (trial.step()) {
+            case ROLL_BACK, ROLLED_BACK, ABORTED -> {
+                boolean replaced = previous != null
+                        && previous.overlaps(tried)
+                        && !trial.plan().dryRun();
+                yield new Versions(wanted, replaced ? null : previous, standIns, known, rejected).rejecting(tried);
+            }
+            case COMMIT -> {
+                Release left = old.versions().isEmpty() || isRejected(old) ? wanted : old;
+                yield wanting(
+                                tried,
+                                left.colour().equals(tried.colour())
+                                                || left.versions().isEmpty()
+                                        ? null
+                                        : left)
+                        .knowing(old.versions());
+            }
+            default -> trial.plan().dryRun() ? this : knowing(tried.versions());
+        };
+    }
+
+    private static List<String> entries(Release release) {
+        return release.versions().stream()
+                .map(version -> release.colour() + ":" + version)
                 .toList();
+    }
+
+    private static List<String> plus(List<String> list, List<String> added) {
+        List<String> all =
+                Stream.concat(list.stream(), added.stream()).distinct().toList();
+        return all.subList(Math.max(0, all.size() - KEPT), all.size());
+    }
+
+    void encode(Fields into) {
+        into.put("wanted.colour", wanted.colour())
+                .put("wanted.version", wanted.version())
+                .put("wanted.standIns", standIns)
+                .putAll("versions.known", known)
+                .putAll("versions.rejected", rejected);
+        if (previous != null) {
+            into.put("previous.colour", previous.colour()).put("previous.version", previous.version());
+        }
+    }
+
+    /** An earlier release drops the wanted version when it writes the record. It then follows from the last switch. */
+    static Versions decode(Fields from, @Nullable Switching last, List<HistoryLine> history) {
+        Versions stored = new Versions(
+                Release.of(from.text("wanted.colour", from.text("live")), from.text("wanted.version", "")),
+                from.has("previous.colour")
+                        ? Release.of(from.text("previous.colour"), from.text("previous.version"))
+                        : null,
+                Integer.parseInt(from.text("wanted.standIns", "0")),
+                from.parts("versions.known"),
+                from.parts("versions.rejected"));
+        if (from.has("wanted.colour") || last == null) {
+            return stored;
+        }
+        Versions before = new Versions(last.source(), null, 0, stored.known, stored.rejected);
+        if (last.step() != SwitchStep.COMMITTED && last.step() != SwitchStep.DRAIN) {
+            return before.after(last);
+        }
+        String chosen = "";
+        for (HistoryLine line : history) {
+            if (line.step() == SwitchStep.COMMIT) { // a take-over has no such step
+                chosen = line.to();
+            }
+        }
+        // Between two earlier releases, a take-over was final.
+        return chosen.equals(last.from()) && Release.hasBuild(last.fromVersion())
+                ? before.wanting(last.source(), last.target()).withStandIns(1)
+                : before.after(last.at(SwitchStep.COMMIT, ""));
     }
 }

@@ -10,13 +10,25 @@ import java.util.UUID;
  * @param text the colour, step or reason of the request, and later the answer
  */
 public record SwitchRequest(UUID id, State state, String text) {
-    /** The first five are requests that wait for an instance. */
+    /** Earlier tools print an answer as it is, so it is a sentence. These words begin its last parts. */
+    public static final String WARNING = "; warning: ";
+
+    public static final String WAY_BACK = "; the way back is ";
+    public static final String CLOSED = "closed: ";
+    /** Part of a refusal that ends when a deployment has started. */
+    public static final String NOT_DEPLOYED = "wait until it is in sync";
+
+    /** Those before {@code TAKEN} are requests that wait for an instance. Earlier releases ignore unknown ones. */
     public enum State {
         STATUS,
         SWITCH,
         REHEARSE,
         APPROVE,
         ABORT,
+        /** A switch that begins only if the colour runs a new version. */
+        RELEASE,
+        BACK,
+        CONFIRM,
         TAKEN,
         DONE,
         REFUSED,

@@ -139,6 +139,7 @@ class WholeInstanceTest {
         one("g1").notReady = "no database";
         Await.until("the switch has failed", () -> one("g1").blueGreen.status().step() == SwitchStep.ABORTED);
 
+        service.colourSettings = service.colourSettings.andThen(builder -> builder.buildId("another"));
         service.start("b2");
         pass(3);
 

@@ -15,7 +15,7 @@ import java.util.Set;
  * Determines whether the replicas of this instance can serve. Other instances cannot see that: a replica outside the
  * in-sync set may stand by, catch up, or have stopped. Used on the loop.
  */
-final class Fitness {
+final class ReplicaHealth {
     /** How long a replica that was up to date may be behind, as a standby is during a failover. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
@@ -25,7 +25,7 @@ final class Fitness {
 
     private boolean wasFit;
 
-    Fitness(Instance instance) {
+    ReplicaHealth(Instance instance) {
         this.instance = instance;
     }
 

@@ -1,0 +1,109 @@
+package dev.handover.takeover.bluegreen;
+
+import dev.handover.takeover.bluegreen.SwitchAnalysis.Finding;
+import dev.handover.takeover.bluegreen.SwitchAnalysis.Verdict;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Judges the new version from the reports: the whole service by the analysis, and then each signal. */
+record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence) {
+    /** Minimum number of requests to the old version for a comparison in the same period. */
+    private static final long MIN_CONCURRENT_REQUESTS = 200;
+    /** Number of requests after which most of the old version's code is compiled. */
+    private static final long WARM = 10_000;
+    /** A cold process may take four times as long as a warm one, until the bake time or this time ends. */
+    private static final Duration WARM_UP = Duration.ofMinutes(1);
+
+    private static final int COLD_OCTAVES = 2;
+
+    Finding judge() {
+        Duration baked = Duration.ofNanos(evidence.inStepNanos());
+        Signals old = signals(current.from());
+        Signals fresh = signals(current.to());
+        Finding whole;
+        try {
+            whole = wholeService(old, fresh, baked);
+        } catch (RuntimeException e) {
+            whole = new Finding(Verdict.UNDECIDED, "the analysis threw " + e);
+        }
+        double margin = analysis instanceof ThresholdAnalysis thresholds ? thresholds.errorMargin() : 0;
+        Finding parts = new SignalAnalysis(old, fresh, reported(), current.plan(), margin).judge(baked);
+        if (parts.verdict() == Verdict.FAIL) {
+            return new Finding(
+                    Verdict.FAIL, (whole.verdict() == Verdict.FAIL ? whole.reason() + "; " : "") + parts.reason());
+        } else if (whole.verdict() == Verdict.FAIL || parts.reason().isEmpty()) {
+            return whole;
+        }
+        return new Finding(
+                whole.verdict() == Verdict.PASS ? parts.verdict() : Verdict.UNDECIDED,
+                whole.reason() + "; " + parts.reason());
+    }
+
+    private Finding wholeService(Signals old, Signals fresh, Duration baked) {
+        TrafficSample before = baseline();
+        TrafficSample since = sum(current.to(), InstanceReport::since);
+        Finding finding = analysis.judge(before, since, baked);
+        if (finding.verdict() != Verdict.FAIL || !(analysis instanceof ThresholdAnalysis)) {
+            return finding;
+        }
+        int stage = EarlyLatencies.stage(fresh.age() / 2);
+        if (fresh.age() < EarlyLatencies.MATURE && stage < old.early().size() && fresh.age() < old.age() / 2) {
+            Finding cold = analysis.judge(before.withLatenciesOf(old.early().get(stage)), since, baked);
+            if (cold.verdict() == Verdict.PASS) {
+                return new Finding(Verdict.PASS, cold.reason() + "; the old latencies are those after its own start");
+            }
+        }
+        boolean warmsUp = old.age() >= WARM
+                && reported().compareTo(WARM_UP) < 0
+                && reported().compareTo(current.plan().bakeTime()) < 0;
+        return warmsUp
+                        && analysis.judge(before.slowerBy(COLD_OCTAVES), since, baked)
+                                        .verdict()
+                                == Verdict.PASS
+                ? new Finding(Verdict.UNDECIDED, "may still warm up: " + finding.reason())
+                : finding;
+    }
+
+    /** Returns the old version's traffic: in the same period if it still answers enough, otherwise before the switch. */
+    private TrafficSample baseline() {
+        TrafficSample concurrent = sum(current.from(), InstanceReport::since);
+        long enough = Math.max(
+                MIN_CONCURRENT_REQUESTS,
+                sum(current.to(), InstanceReport::since).requests() / 10);
+        TrafficSample before = sum(current.from(), InstanceReport::before);
+        // The new version leads, so it can cause the old one's errors. They must not excuse its own.
+        boolean unharmed = concurrent.errorRate() <= before.errorRate() + 0.01;
+        return concurrent.requests() >= enough && unharmed ? concurrent : before;
+    }
+
+    /** Returns how much of the bake time the reports of the new version cover. */
+    private Duration reported() {
+        return Duration.ofMillis(reports(current.to())
+                .mapToLong(report -> report.vitals() == null
+                        ? evidence.inStepNanos() / 1_000_000
+                        : report.vitals().bakedMillis())
+                .max()
+                .orElse(0));
+    }
+
+    private Stream<InstanceReport> reports(String colour) {
+        return evidence.reports().values().stream()
+                .filter(report -> report.takesPartIn(current) && report.colour().equals(colour));
+    }
+
+    private Signals signals(String colour) {
+        return reports(colour)
+                .map(InstanceReport::signals)
+                .reduce(Signals::plus)
+                .orElse(Signals.NONE);
+    }
+
+    private TrafficSample sum(String colour, Function<InstanceReport, @Nullable TrafficSample> part) {
+        return reports(colour)
+                .map(report -> Objects.requireNonNullElse(part.apply(report), TrafficSample.none()))
+                .reduce(TrafficSample.none(), TrafficSample::plus);
+    }
+}
