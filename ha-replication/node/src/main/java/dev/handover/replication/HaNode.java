@@ -21,6 +21,7 @@ import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.internal.NodeColours;
 import dev.handover.replication.internal.NodeEnvironments;
+import dev.handover.replication.internal.NodeVetoes;
 import dev.handover.replication.internal.context.AnswerObserver;
 import dev.handover.replication.internal.disposable.DisposableExtension;
 import dev.handover.replication.internal.disposable.TemporaryHome;
@@ -94,6 +95,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HaNode implements AutoCloseable, Continuity.Source {
     static {
+        NodeVetoes.install(node -> node.runtime.vetoes());
         NodeEnvironments.install(node -> node.runtime.environment());
         NodeColours.install(node -> node.colours);
     }

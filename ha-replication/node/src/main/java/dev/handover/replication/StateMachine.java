@@ -128,6 +128,9 @@ public interface StateMachine {
      * If it throws a {@link CommandRejectedException}, the caller gets that, and the command does not enter the log. A
      * class that wraps a state machine should pass on the check of that.
      *
+     * <p>While other nodes run another build of the application, it also gets their commands before they enter the log,
+     * on threads of the node. Anything that it throws then rejects the command. It must not block.
+     *
      * @return null, the default, if there is no check
      */
     default @Nullable Consumer<byte[]> commandCheck() {

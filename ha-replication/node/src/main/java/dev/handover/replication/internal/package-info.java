@@ -14,6 +14,7 @@
  *   <li>{@code outbox}: messages and their delivery
  *   <li>{@code state}: applies entries, and writes and restores snapshots
  *   <li>{@code transfer}: snapshots between nodes
+ *   <li>{@code releases}: asks other builds of the application whether they can read a command
  *   <li>{@code requests}: commands, reads and transfers on the event loop
  *   <li>{@code status}: the published state, its listeners, and warnings
  *   <li>{@code slowness}: finds a slow node

@@ -74,7 +74,7 @@ public interface Codec<T extends @Nullable Object> {
      *
      * @param bytes a new array, which may be changed and kept
      * @throws IOException if the bytes do not represent a value; any {@link RuntimeException} means the same. A command
-     *     that cannot be decoded is rejected on the node that submits it, and stops any other replica
+     *     that a running release cannot decode is rejected, see {@link TypedStateMachine}
      */
     T decode(byte[] bytes) throws IOException;
 }

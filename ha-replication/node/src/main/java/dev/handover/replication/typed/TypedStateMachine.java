@@ -40,8 +40,10 @@ import org.slf4j.Logger;
  * <ul>
  *   <li>The node that submits a command decodes it first. If that fails, the caller gets a {@link
  *       CommandRejectedException}, and the command does not enter the log.
- *   <li>A replica that cannot decode a committed command stops, because another release has applied it. In a rolling
- *       upgrade, submit commands of a new format only when every node can decode them.
+ *   <li>The same happens if another running release cannot decode it, in a rolling upgrade or before a blue-green
+ *       switch is committed. The message names that release.
+ *   <li>A replica that cannot decode a committed command stops, because another release has applied it. This concerns
+ *       a retired colour, and a node that could not be asked.
  *   <li>A result that the codec cannot encode does not stop the group, either. The command stays applied, and its
  *       caller gets an {@link UnreadableResultException}.
  * </ul>

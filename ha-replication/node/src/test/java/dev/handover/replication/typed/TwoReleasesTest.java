@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The old release reads only numbers that fit into an int. */
+/** The old release reads only numbers that fit into an int. Both have one build, so neither asks the other. */
 @Simulated
 @Timeout(120)
 class TwoReleasesTest {

@@ -106,6 +106,9 @@ public final class Submission extends Task implements Origin, Proposed {
     /** Whether a thread blocks until the answer, see {@code BlockingSession}. Set before the command is posted. */
     public boolean blocks;
 
+    /** Whether the other builds of the application have been asked about the command. */
+    public boolean checked;
+
     /** Reason of the last refusal. */
     private byte refusal = NONE;
 
@@ -185,6 +188,11 @@ public final class Submission extends Task implements Origin, Proposed {
 
     public void refused(Rejection reason) {
         refusal = (byte) reason.ordinal();
+    }
+
+    /** Returns whether this is a command that is in no log, and that other builds may still refuse. */
+    public boolean isUnchecked() {
+        return !checked && copies == 0 && !opens && !resolved;
     }
 
     /** Returns whether the caller has the result. */

@@ -15,6 +15,7 @@ import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.disk.OpeningLog;
 import dev.handover.replication.internal.history.ReplacedHistory;
 import dev.handover.replication.internal.history.SiteStart;
+import dev.handover.replication.internal.releases.Build;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.settings.Guarantees;
 import dev.handover.replication.internal.settings.LeaderRanks;
@@ -27,6 +28,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -154,6 +156,11 @@ public final class NodeMembership {
         if (draining) {
             all.put(MemberAttributes.DRAINING, "true");
         }
+        List<Build> builds = new ArrayList<>();
+        for (Replica replica : replicas.all()) {
+            builds.add(replica.calls().checks().responder().build());
+        }
+        Build.announce(builds, all);
         return all;
     }
 

@@ -13,6 +13,8 @@ import dev.handover.replication.internal.disk.DiskWriter;
 import dev.handover.replication.internal.history.HistorySearch;
 import dev.handover.replication.internal.history.SitePeers;
 import dev.handover.replication.internal.history.SiteStart;
+import dev.handover.replication.internal.releases.CheckLog;
+import dev.handover.replication.internal.releases.Vetoes;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.replica.ReplicaHost;
 import dev.handover.replication.internal.settings.NodeOptions;
@@ -39,6 +41,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +82,8 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
     private final @Nullable SiteStart siteStart;
     private final ClusterSecret secret;
     private final Peers peers;
+    private final Vetoes vetoes = new Vetoes(this::reportVetoes);
+    private final CheckLog checkLog = new CheckLog();
     private volatile @Nullable LongSupplier wallClock;
     private volatile @Nullable AnswerObserver answerObserver;
 
@@ -170,6 +175,11 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
             sitePeers.close();
         }
         membership.unwatch();
+    }
+
+    private void reportVetoes() {
+        loop.tryRun(() -> replicas.all()
+                .forEach(replica -> replica.calls().checks().responder().greetAll()));
     }
 
     // ---- the parts
@@ -362,6 +372,31 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
     @Override
     public String refusalOf(@Nullable NodeId peer) {
         return peers.refusalOf(peer);
+    }
+
+    @Override
+    public @Nullable Member memberOf(NodeId peer) {
+        return peers.memberOf(peer);
+    }
+
+    @Override
+    public boolean hasEnded(NodeId peer) {
+        return peers.hasEnded(peer);
+    }
+
+    @Override
+    public Vetoes vetoes() {
+        return vetoes;
+    }
+
+    @Override
+    public CheckLog checkLog() {
+        return checkLog;
+    }
+
+    @Override
+    public Executor checkThreads() {
+        return threads.checks();
     }
 
     @Override

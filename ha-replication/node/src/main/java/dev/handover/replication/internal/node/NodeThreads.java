@@ -11,13 +11,21 @@ import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.SnapshotThread;
 import dev.handover.replication.internal.threads.Worker;
 import dev.handover.replication.storage.Journals;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /** The threads that serve all groups of one node. */
 final class NodeThreads {
     private static final long STOP_MILLIS = 2_000;
+
+    /** Two, so that one slow command does not delay the answers for all other nodes and groups. */
+    private static final int CHECK_THREADS = 2;
+
+    private static final Duration CHECK_IDLE = Duration.ofSeconds(10);
 
     private final NodeLoop loop;
     private final DiskWriter disk;
@@ -26,6 +34,7 @@ final class NodeThreads {
     private final SnapshotThread snapshots;
     private final SnapshotThread transfers;
     private final FailoverWarmUp rehearsing;
+    private final ExecutorService checks;
 
     /**
      * Creates the threads; {@link #start} starts them.
@@ -49,6 +58,7 @@ final class NodeThreads {
             return true;
         });
         transfers = new SnapshotThread(environment, name + "-transfer", 10, replicas::advanceTransfers);
+        checks = environment.newPool(name + "-check", CHECK_THREADS, CHECK_IDLE);
         rehearsing = new FailoverWarmUp(environment, name + "-rehearsal", options.protocol());
     }
 
@@ -93,6 +103,11 @@ final class NodeThreads {
         return transfers;
     }
 
+    /** Returns the threads that decode the commands of other builds. They run only while there are some. */
+    Executor checks() {
+        return checks;
+    }
+
     void start() {
         workers().forEach(Worker::start);
         callbackWatch.start();
@@ -105,6 +120,7 @@ final class NodeThreads {
 
     /** Ends the threads one after another, each after all tasks that were posted to it. */
     void end() {
+        checks.shutdownNow();
         rehearsing.end(STOP_MILLIS);
         for (Worker worker : workers()) {
             worker.end();
@@ -115,6 +131,7 @@ final class NodeThreads {
 
     /** Ends all threads without running their remaining tasks. For tests. */
     void kill() {
+        checks.shutdownNow();
         callbackWatch.end();
         rehearsing.end(STOP_MILLIS);
         workers().forEach(Worker::kill);

@@ -9,6 +9,7 @@ import dev.handover.coordination.StoreDescription;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.history.HistorySearch;
 import dev.handover.replication.internal.history.SitePeers;
+import dev.handover.replication.internal.releases.CheckResponder;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.settings.LeaderRanks;
 import dev.handover.replication.internal.store.PeerAdmission;
@@ -560,10 +561,8 @@ public final class Peers implements TransportListener {
         }
         Replica replica = node.replica(envelope.group());
         if (replica == null) {
-            if (message instanceof Message.Forward forward) {
-                refuse(envelope, forward, Status.NOT_LEADER, NO_LOG);
-            }
-            return; // not joined, or left: the same as a lost message
+            receivedWithoutReplica(envelope);
+            return;
         }
         if (message instanceof Message.Append append && !append.entries().isEmpty()) {
             compareClocks(replica, envelope.from().node(), append.entries());
@@ -578,6 +577,18 @@ public final class Peers implements TransportListener {
         }
         if (!node.loop().postQuietly(new Incoming(replica, envelope, bytes))) {
             waitingBytes.addAndGet(-bytes);
+        }
+    }
+
+    /** Answers what a caller waits for. Any other message for a group that is not joined counts as lost. */
+    private void receivedWithoutReplica(Envelope envelope) {
+        if (envelope.message() instanceof Message.Forward forward) {
+            refuse(envelope, forward, Status.NOT_LEADER, NO_LOG);
+        }
+        Message answer = CheckResponder.answerWithoutReplica(envelope.message());
+        if (answer != null) {
+            ReplicaId self = new ReplicaId(node.self(), NO_LOG);
+            node.transport().send(envelope.from().node(), new Envelope(envelope.group(), self, answer));
         }
     }
 

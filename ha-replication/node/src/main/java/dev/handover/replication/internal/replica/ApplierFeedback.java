@@ -1,5 +1,8 @@
 package dev.handover.replication.internal.replica;
 
+import dev.handover.NodeId;
+import dev.handover.replication.protocol.Message;
+import dev.handover.replication.internal.UndecodableCommand;
 import dev.handover.Configuration;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.requests.CoreSteps;
@@ -56,6 +59,9 @@ final class ApplierFeedback implements GroupApplier.Owner {
     public void applicationFailed(String reason, Throwable cause) {
         LOG.warn("{} {}", replica.label(), reason, cause);
         SnapshotPosition entry = replica.appliedState().failedOn();
+        if (entry != null && cause.getCause() instanceof UndecodableCommand) {
+            leaveIfRetired(entry.epoch());
+        }
         Configuration known = replica.standing().configuration();
         if (entry == null
                 || known == null
@@ -74,6 +80,17 @@ final class ApplierFeedback implements GroupApplier.Owner {
                     }
                     replica.post(new Event.ApplicationFailed(reason));
                 });
+    }
+
+    /**
+     * R7: spares the live colour the wait for a silent member. Other replicas stay in sync, because their leader may be
+     * about to stop at the same entry.
+     */
+    private void leaveIfRetired(long epoch) {
+        NodeId leader = replica.standing().leader();
+        if (leader != null && !leader.equals(replica.self().node()) && !leader.equals(NodeId.OTHER_SITE) && replica.calls().checks().responder().isWaived()) {
+            replica.shutdown().stopped().thenRun(() -> replica.send(leader, new Message.Goodbye(epoch)));
+        }
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.handover.replication.internal.calls.Completions;
 import dev.handover.replication.internal.calls.MarkedAnswer;
 import dev.handover.replication.internal.calls.PayloadPool;
 import dev.handover.replication.internal.calls.Submission;
+import dev.handover.replication.internal.releases.CommandChecks;
 import dev.handover.replication.internal.requests.Commands;
 import dev.handover.replication.internal.requests.CoreSteps;
 import dev.handover.replication.internal.requests.DiskRoom;
@@ -51,7 +52,7 @@ public final class ReplicaCalls implements Commands.Owner {
                 node.options().commands().maxPendingBytes());
         replies = new ReplySender(replica, node.maxMessageBytes());
         room = new DiskRoom(replica, steps::step);
-        requests = new Requests(replica, this, applied);
+        requests = new Requests(replica, node, this, applied);
         leadershipTransfers = new Transfers(replica, node.options(), completions);
         memberChanges = new MemberChanges(replica, node.options(), completions);
     }
@@ -77,6 +78,10 @@ public final class ReplicaCalls implements Commands.Owner {
 
     public Commands commands() {
         return requests.commands();
+    }
+
+    public CommandChecks checks() {
+        return requests.commands().checks();
     }
 
     public Reads reads() {

@@ -6,6 +6,7 @@ import dev.handover.Role;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.internal.context.GroupExtension.Intake;
+import dev.handover.replication.internal.releases.CommandChecks;
 import dev.handover.replication.internal.requests.Batching;
 import dev.handover.replication.internal.requests.CoreSteps;
 import dev.handover.replication.internal.requests.DiskRoom;
@@ -172,6 +173,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
         for (NodeId peer : connected) {
             step(new Event.PeerConnected(peer));
         }
+        calls.checks().start();
         step(new Event.Start());
         replica.storeClient().watch();
     }
@@ -201,6 +203,8 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
                 updateLeaseClock();
             }
             step(new Event.Received(envelope.from(), forCore));
+        } else if (message instanceof Message.SnapshotChunk chunk && CommandChecks.isIn(chunk)) {
+            checkReceived(from, chunk);
         } else if (message instanceof Message.SnapshotChunk chunk) {
             snapshots.received(envelope.from(), chunk);
         } else if (message instanceof Message.SnapshotAck ack) {
@@ -220,6 +224,10 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
             }
             touch();
         }
+    }
+
+    private void checkReceived(NodeId from, Message.SnapshotChunk chunk) {
+        guarded(() -> calls.checks().received(from, chunk));
     }
 
     /** Sends the log's time to a replica that joins, or takes it from a leader. Returns true if it was taken. */
@@ -305,6 +313,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
         replica.ranks().updateRanks();
         reportOlderNodes();
         board.checkForLostCopies();
+        calls.checks().nodesChanged();
     }
 
     void reportOlderNodes() {
@@ -315,6 +324,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
     @Override
     public void connected(NodeId peer) {
         replica.news().departures().connected(peer);
+        calls.checks().connected(peer);
         step(new Event.PeerConnected(peer));
         requests.situationChanged();
         replica.publish(new HaEvent.PeerConnection(node.environment().now(), node.self(), replica.group(), peer, null));
@@ -324,6 +334,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
     public void admitted(NodeId peer) {
         try {
             requests.commands().sendAgainTo(peer); // until now, either side may have dropped messages of the other
+            calls.checks().responder().greet(peer);
         } catch (RuntimeException | Error e) {
             shutdown.defect(e);
         }

@@ -4,6 +4,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.replication.internal.context.NodeContext;
 import dev.handover.replication.internal.history.SitePeers;
+import dev.handover.replication.internal.releases.CheckHost;
 import dev.handover.replication.protocol.PreferredMoves;
 import dev.handover.replication.transport.Transport;
 import java.util.Set;
@@ -11,13 +12,10 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** What a {@code Replica} needs of its node to create and connect its parts. Any thread. */
-public interface ReplicaHost extends NodeContext {
+public interface ReplicaHost extends NodeContext, CheckHost {
     NodeId self();
 
     Transport transport();
-
-    /** Returns the maximal length of a payload in one message. */
-    int maxMessageBytes();
 
     /** Notes whether the configuration store has an older state of that group. */
     void storeRolledBack(GroupId group, boolean back);

@@ -6,6 +6,7 @@ import dev.handover.OutcomeUnknownException;
 import dev.handover.OverloadedException;
 import dev.handover.RedundancyException;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.UndecodableCommand;
 import dev.handover.replication.internal.calls.CallerSession;
 import dev.handover.replication.internal.calls.Completions;
@@ -14,6 +15,8 @@ import dev.handover.replication.internal.calls.MarkedAnswer;
 import dev.handover.replication.internal.calls.OversizedReply;
 import dev.handover.replication.internal.calls.Submission;
 import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.internal.releases.CheckHost;
+import dev.handover.replication.internal.releases.CommandChecks;
 import dev.handover.replication.internal.settings.NodeOptions;
 import dev.handover.replication.internal.values.LongMap;
 import dev.handover.replication.protocol.Effect.Rejection;
@@ -72,6 +75,7 @@ public final class Commands {
     private final LongMap<Submission> forwarded = new LongMap<>();
 
     private final SentCommands sent = new SentCommands();
+    private final CommandChecks checks;
     private final long firstSequence;
     private final byte[] openPayload;
     private final long sessionRestNanos;
@@ -92,9 +96,12 @@ public final class Commands {
     private int history;
     /** Size of the commands that the present {@link #flush} has taken. */
     private long bunchedBytes;
+    /** Whether the present {@link #flush} has held back a command that other builds must check first. */
+    private boolean heldUnchecked;
 
-    Commands(ReplicaContext replica, Owner owner, NodeOptions options, boolean areChecked) {
-        firstSequence = areChecked ? UndecodableCommand.FIRST_CHECKED_SEQUENCE : 1;
+    Commands(ReplicaContext replica, Owner owner, NodeOptions options, CheckHost host, StateMachine machine) {
+        checks = new CommandChecks(replica, host, machine, this::fail);
+        firstSequence = checks.isActive() ? UndecodableCommand.FIRST_CHECKED_SEQUENCE : 1;
         this.replica = replica;
         this.owner = owner;
         this.options = options;
@@ -113,6 +120,11 @@ public final class Commands {
     /** The session of {@link ReplicatedLog#submit}. */
     public CallerSession own() {
         return own;
+    }
+
+    /** Returns the part that asks other builds about commands. Any thread. */
+    public CommandChecks checks() {
+        return checks;
     }
 
     SentCommands sent() {
@@ -254,6 +266,8 @@ public final class Commands {
             return;
         }
         boolean here = leader.equals(replica.self().node());
+        boolean onlyChecked = checks.advance(nowNanos);
+        heldUnchecked = false;
         forwarding.leader = leader;
         forwarding.blocked = false;
         List<CallerSession> now = ready;
@@ -276,7 +290,7 @@ public final class Commands {
                     sendUnit(List.of(opening), session, here, proposals);
                 }
             } else if (session.maySend()) {
-                sendUnit(bunch(session, maxBytes - bunchedBytes), session, here, proposals);
+                sendUnit(bunch(session, maxBytes - bunchedBytes, onlyChecked), session, here, proposals);
             }
             session.list();
         }
@@ -284,6 +298,9 @@ public final class Commands {
         bunch.clear();
         forwarding.end();
         waiting |= forwarding.blocked;
+        if (heldUnchecked) {
+            checks.ask(firstDue, nowNanos);
+        }
     }
 
     /** Returns whether commands can be sent in the session; if not, begins to open it. */
@@ -315,12 +332,16 @@ public final class Commands {
     }
 
     /** Returns the commands of a session that are to be sent. The list is valid until the next call. */
-    private List<Submission> bunch(CallerSession session, long maxBytes) {
+    private List<Submission> bunch(CallerSession session, long maxBytes, boolean onlyChecked) {
         bunch.clear();
         long bytes = 0;
         Submission s = session.firstUnsent;
         while (s != null) {
             if (!s.sent) {
+                if (onlyChecked && s.isUnchecked()) {
+                    heldUnchecked = true;
+                    break; // later commands of the session must not overtake it
+                }
                 boolean isFull = session.ordered && (bunch.size() == MAX_BUNCH || bytes + sizeOf(s) > maxForwardBytes);
                 if (!bunch.isEmpty() && (isFull || bytes >= maxBytes)) {
                     break;
@@ -608,6 +629,10 @@ public final class Commands {
                 && !replica.extensions().backlog().isEmpty()) {
             return exceptionFor(Rejection.OVERLOADED); // this leader has held it back (D6)
         }
+        HandoverException unanswered = target == null ? null : checks.unanswered(late);
+        if (unanswered != null) {
+            return unanswered;
+        }
         return replica.notLeader(" no leader accepted the command within "
                 + options.timeouts().command() + "; it was not applied, try again");
     }
@@ -649,6 +674,7 @@ public final class Commands {
      * get the reason.
      */
     void end(HandoverException reason) {
+        checks.responder().end();
         while (firstDue != null) {
             Submission left = firstDue;
             fail(left, left.copies > 0 ? unknown("before this replica stopped") : reason);

@@ -8,6 +8,7 @@ import dev.handover.replication.internal.calls.OutboxAcknowledgement;
 import dev.handover.replication.internal.calls.PayloadHolds;
 import dev.handover.replication.internal.calls.Submission;
 import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.internal.releases.CheckHost;
 import dev.handover.replication.internal.settings.NodeOptions;
 import dev.handover.replication.internal.state.AnswerComparison;
 import dev.handover.replication.internal.state.GroupApplier;
@@ -42,12 +43,12 @@ public final class Requests {
     private boolean ended;
     private volatile long droppedLease;
 
-    public Requests(ReplicaContext replica, Commands.Owner owner, GroupApplier applied) {
+    public Requests(ReplicaContext replica, CheckHost host, Commands.Owner owner, GroupApplier applied) {
         this.replica = replica;
         completions = owner.completions();
         this.applied = applied;
         NodeOptions options = replica.node().options();
-        commands = new Commands(replica, owner, options, applied.stateMachine().commandCheck() != null);
+        commands = new Commands(replica, owner, options, host, applied.stateMachine());
         pendingAnswers = new PendingAnswers(replica, commands::lostHere);
         reads = new Reads(replica, options, completions, () -> droppedLease);
     }

@@ -1,0 +1,137 @@
+package dev.handover.replication.internal.releases;
+
+import dev.handover.CommandRejectedException;
+import dev.handover.NodeId;
+import dev.handover.logging.Loggers;
+import dev.handover.replication.StateMachine;
+import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.internal.releases.CheckMessage.Question;
+import dev.handover.replication.internal.releases.CheckMessage.Verdict;
+import dev.handover.replication.internal.releases.CheckMessage.Veto;
+import dev.handover.replication.protocol.Message;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Reports the build of one replica to other nodes, and answers whether it can read their commands. On the event loop. */
+public final class CheckResponder {
+    private static final Logger LOG = Loggers.of(CheckResponder.class);
+    private static final int MAX_REASON_CHARS = 500;
+    private static final int MAX_BYTES_PER_CHAR = 3;
+
+    /** Limits the memory that a hanging codec holds. Further questions are dropped, and their senders repeat them. */
+    private static final int MAX_OPEN = 64;
+
+    private record Open(NodeId from, long id) {}
+
+    private final ReplicaContext replica;
+    private final CheckHost host;
+    private final @Nullable Consumer<byte[]> check;
+    private final Build build;
+    private final Set<Open> open = new HashSet<>();
+    private boolean ended;
+
+    CheckResponder(ReplicaContext replica, CheckHost host, StateMachine machine) {
+        this.replica = replica;
+        this.host = host;
+        check = machine.commandCheck();
+        build = check == null
+                ? Build.NONE
+                : Build.of(machine, replica.node().options().attributes());
+    }
+
+    /** Returns the answer of a node that has not joined the group; null if the message is no question. Any thread. */
+    public static @Nullable Message answerWithoutReplica(Message message) {
+        return message instanceof Message.SnapshotChunk chunk
+                        && chunk.id().equals(CheckMessage.CHUNK_ID)
+                        && CheckMessage.decode(chunk.data()) instanceof Question question
+                ? new Verdict(question.id(), Veto.NONE, Build.NONE, Map.of()).encode()
+                : null;
+    }
+
+    /** Any thread. */
+    public Build build() {
+        return build;
+    }
+
+    /** Returns whether this replica's colour is not live. Any thread. */
+    public boolean isWaived() {
+        return host.vetoes().isWaived(replica.group());
+    }
+
+    /** Reports build and veto to the connected nodes, which may read the announcement only seconds later. */
+    public void greetAll() {
+        if (check != null) {
+            for (NodeId peer : replica.node().connected()) {
+                greet(peer);
+            }
+        }
+    }
+
+    public void greet(NodeId peer) {
+        if (check != null && !build.isAmong(Build.announcedBy(host.memberOf(peer), replica.group()))) {
+            answer(peer, CheckMessage.GREETING, Map.of());
+        }
+    }
+
+    /** Gives up the veto, because this replica applies nothing more. */
+    public void end() {
+        ended = true;
+        greetAll();
+    }
+
+    /** Decodes on another thread, because a codec must not delay the event loop, and the applier may be busy. */
+    void asked(NodeId from, Question question) {
+        Consumer<byte[]> reads = check;
+        if (reads == null || ended) {
+            answer(from, question.id(), Map.of());
+            return;
+        }
+        Open key = new Open(from, question.id());
+        if (open.size() == MAX_OPEN || !open.add(key)) {
+            return;
+        }
+        try {
+            host.checkThreads().execute(() -> {
+                Map<Integer, String> refusals = refusals(question.commands(), reads);
+                replica.node().loop().tryRun(() -> {
+                    open.remove(key);
+                    answer(from, question.id(), refusals);
+                });
+            });
+        } catch (RejectedExecutionException e) {
+            LOG.debug("{} does not answer node {}, because this node has ended", replica.label(), from, e);
+        }
+    }
+
+    private Map<Integer, String> refusals(List<byte[]> commands, Consumer<byte[]> reads) {
+        Map<Integer, String> refusals = new TreeMap<>();
+        for (int i = 0; i < commands.size(); i++) {
+            try {
+                reads.accept(commands.get(i));
+            } catch (Throwable e) { // a missing class, for example, would stop the replica as well
+                String reason = e instanceof CommandRejectedException ? String.valueOf(e.getMessage()) : e.toString();
+                int fitting = host.maxMessageBytes() / commands.size() / MAX_BYTES_PER_CHAR;
+                refusals.put(i, CheckMessage.cut(reason, Math.min(MAX_REASON_CHARS, fitting)));
+            }
+        }
+        return refusals;
+    }
+
+    void answer(NodeId to, long id, Map<Integer, String> refusals) {
+        replica.send(to, new Verdict(id, veto(), build, refusals).encode());
+    }
+
+    private Veto veto() {
+        if (check == null || ended) {
+            return Veto.NONE;
+        }
+        return isWaived() ? Veto.WAIVED : Veto.HELD;
+    }
+}
