@@ -1,15 +1,15 @@
 package dev.handover.replication.internal.replica;
 
-import dev.handover.NodeId;
-import dev.handover.replication.protocol.Message;
-import dev.handover.replication.internal.UndecodableCommand;
 import dev.handover.Configuration;
+import dev.handover.NodeId;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.UndecodableCommand;
 import dev.handover.replication.internal.requests.CoreSteps;
 import dev.handover.replication.internal.state.GroupApplier;
 import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.Worker;
 import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.replication.recovery.internal.StoppedEntry;
 import org.slf4j.Logger;
@@ -88,7 +88,10 @@ final class ApplierFeedback implements GroupApplier.Owner {
      */
     private void leaveIfRetired(long epoch) {
         NodeId leader = replica.standing().leader();
-        if (leader != null && !leader.equals(replica.self().node()) && !leader.equals(NodeId.OTHER_SITE) && replica.calls().checks().responder().isWaived()) {
+        if (leader != null
+                && !leader.equals(replica.self().node())
+                && !leader.equals(NodeId.OTHER_SITE)
+                && replica.calls().checks().responder().isWaived()) {
             replica.shutdown().stopped().thenRun(() -> replica.send(leader, new Message.Goodbye(epoch)));
         }
     }

@@ -100,9 +100,15 @@ class CommandChecksTest {
         TypedLog<String, Integer> other = TypedLog.of(cluster.node("node-1").join(group, till), till);
         other.submit(OLD).get(30, SECONDS);
         cluster.log("node-3").close(); // it now announces and reports as little as a preview
-        cluster.node("node-3").join(group, new Till(1)::apply).awaitInSync(Duration.ofSeconds(20)).get();
+        cluster.node("node-3")
+                .join(group, new Till(1)::apply)
+                .awaitInSync(Duration.ofSeconds(20))
+                .get();
         // This one announces the build of its other group, and answers that it has no check.
-        cluster.node("node-2").join(group, new Till(1)::apply).awaitInSync(Duration.ofSeconds(20)).get();
+        cluster.node("node-2")
+                .join(group, new Till(1)::apply)
+                .awaitInSync(Duration.ofSeconds(20))
+                .get();
         cluster.sleep(Duration.ofSeconds(1));
         cluster.pause("node-3");
 
