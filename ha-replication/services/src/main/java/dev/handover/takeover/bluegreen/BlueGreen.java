@@ -174,6 +174,7 @@ public final class BlueGreen implements AutoCloseable {
                         .collect(Collectors.toCollection(TreeSet::new));
                 conductor.tick(evidence);
                 SwitchRecord record = conductor.record();
+                CommandVeto.update(instance, record); // before this instance reports the step as done
                 participant.tick(record, evidence);
                 if (record != null) {
                     alignment.tick(record, evidence.reports(), conductor.caller());
@@ -470,6 +471,7 @@ public final class BlueGreen implements AutoCloseable {
         instance.loop().shutdown();
         instance.loop().awaitEnd(CLOSE);
         hooks.close();
+        CommandVeto.freeze(instance);
         instance.claim().close();
     }
 

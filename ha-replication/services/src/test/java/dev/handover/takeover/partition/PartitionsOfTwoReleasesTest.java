@@ -57,6 +57,7 @@ class PartitionsOfTwoReleasesTest {
                 }
 
                 old.close();
+                cluster.stop("node-1");
 
                 for (int i = 0; i < next.count(); i++) {
                     assertThat(next.log(i).submit(LARGE).get(30, SECONDS)).endsWith(LARGE);

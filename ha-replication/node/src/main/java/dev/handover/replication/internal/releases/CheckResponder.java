@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Reports the build of one replica to other nodes, and answers whether it can read their commands. On the event loop. */
+/** Reports a replica's build to other nodes, and answers whether it can read their commands. On the event loop. */
 public final class CheckResponder {
     private static final Logger LOG = Loggers.of(CheckResponder.class);
     private static final int MAX_REASON_CHARS = 500;

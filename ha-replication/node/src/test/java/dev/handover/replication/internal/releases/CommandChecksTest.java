@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.CommandRejectedException;
 import dev.handover.GroupId;
 import dev.handover.RedundancyException;
+import dev.handover.Tier;
 import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.internal.NodeEnvironments;
@@ -22,6 +23,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whole nodes of several releases, on simulated time. Closing the cluster fails if a replica has stopped. */
 @Timeout(120)
+@Tag(Tier.SLOW)
 class CommandChecksTest {
     private static final String OLD = "1 card";
     private static final String NEW = "2 voucher";
