@@ -280,16 +280,25 @@ final class CommandCatalog {
                     all(List.of(GROUP, of("--to", NODE, "the next leader; default: the best node")), CLUSTER)),
             new AdminCommand(
                     "switch",
-                    "begins, approves, aborts or shows a blue-green switch",
+                    "begins, follows, ends or shows a blue-green switch, or goes back",
                     "The switch uses the application's plan, and goes on after the command has ended. With only"
-                            + " --service, shows the live colour and the last switch.",
+                            + " --service, shows the live colour, the last switch and the way back.",
                     all(
                             List.of(
                                     required("--service", "NAME", "the service; with Spring, the application's name"),
                                     of("--to", "COLOUR", "begins a switch to this colour"),
+                                    flag(
+                                            "--new",
+                                            "refuses a version that was live or tried; --wait waits 10 min for a new one"),
                                     flag("--dry-run", "ends that switch before the colour becomes live"),
                                     of("--approve", "STEP", "lets the open switch begin this step"),
-                                    flag("--abort", "ends the open switch, and rolls it back if necessary")),
+                                    flag("--abort", "ends the open switch, and rolls it back if necessary"),
+                                    flag("--back", "returns to the previous version at once, and rejects this one"),
+                                    flag("--keep", "confirms a version that stands in for the wanted one"),
+                                    flag("--idle", "prints only the colour for the next deployment"),
+                                    flag(
+                                            "--wait",
+                                            "shows the progress until the end; exit code 4 if the switch fails")),
                             CLUSTER)),
             new AdminCommand(
                     "drain",

@@ -18,7 +18,8 @@ enum ExitCode {
                     + " it should be, or no group at"
                     + " all; 'site status' has found that nothing is copied; 'drain' has left groups on the node; 'evidence verify' has found a record that is not as it was"
                     + " written; 'archive verify' has found damage, or a key is missing or wrong; 'drill' was not passed or, with --dry-run, would be refused; 'drills status' has"
-                    + " found that none may begin now; 'risks' has found a critical risk or a warning");
+                    + " found that none may begin now; 'risks' has found a critical risk or a warning;"
+                    + " 'switch --wait' has seen the switch fail");
 
     private final int number;
     private final String meaning;

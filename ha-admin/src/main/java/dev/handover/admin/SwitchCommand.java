@@ -1,9 +1,8 @@
 package dev.handover.admin;
 
+import dev.handover.admin.StoredSwitch.Step;
 import dev.handover.coordination.ConfigurationStore;
-import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
-import dev.handover.coordination.VersionedRecord;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.takeover.internal.SwitchRequest;
 import dev.handover.takeover.internal.SwitchRequest.State;
@@ -11,37 +10,55 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Begins, approves, aborts or shows a blue-green switch. An instance carries the request out, with its own plan. */
+/** Controls or shows a blue-green switch. An instance carries a request out, with its own plan. */
 final class SwitchCommand {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
-    private static final long PAUSE_MILLIS = 100;
+    /** How long {@code --wait} waits for any instance of the colour, and {@code --new} for a new version. */
+    private static final Duration START = Duration.ofMinutes(1);
+
+    private static final Duration DEPLOYMENT = Duration.ofMinutes(10);
 
     private final String service;
-    private final String name;
-    private final SwitchRequest request;
+    private final boolean idle;
+    private final boolean waits;
+    private final State kind;
+    private final String text;
 
     SwitchCommand(Arguments arguments) {
         service = arguments.required("--service");
-        name = RecordStore.checkName(SwitchRequest.name(service));
-        List<String> actions =
-                Stream.of("--to", "--approve", "--abort").filter(arguments::has).toList();
-        if (actions.size() > 1) {
-            throw new IllegalArgumentException(String.join(" and ", actions) + " exclude each other; give one");
-        } else if (arguments.has("--dry-run") && !arguments.has("--to")) {
-            throw new IllegalArgumentException("--dry-run needs --to COLOUR");
+        RecordStore.checkName(SwitchRequest.name(service));
+        idle = arguments.has("--idle");
+        waits = arguments.has("--wait");
+        atMostOne(arguments, "--idle", "--wait");
+        String action = atMostOne(arguments, "--to", "--approve", "--abort", "--back", "--keep", "--idle");
+        String variant = atMostOne(arguments, "--dry-run", "--new");
+        if (!variant.isEmpty() && !action.equals("--to")) {
+            throw new IllegalArgumentException(variant + " needs --to COLOUR");
         }
-        UUID id = UUID.randomUUID();
-        request = switch (String.join("", actions)) {
-            case "--to" ->
-                new SwitchRequest(
-                        id, arguments.has("--dry-run") ? State.REHEARSE : State.SWITCH, arguments.required("--to"));
-            case "--approve" -> new SwitchRequest(id, State.APPROVE, step(arguments.required("--approve")));
-            case "--abort" -> new SwitchRequest(id, State.ABORT, "requested by an operator");
-            default -> new SwitchRequest(id, State.STATUS, "");
+        kind = switch (variant.isEmpty() ? action : variant) {
+            case "--to" -> State.SWITCH;
+            case "--dry-run" -> State.REHEARSE;
+            case "--new" -> State.RELEASE;
+            case "--approve" -> State.APPROVE;
+            case "--abort" -> State.ABORT;
+            case "--back" -> State.BACK;
+            case "--keep" -> State.KEEP;
+            default -> State.STATUS;
         };
+        text = switch (action) {
+            case "--to" -> arguments.required("--to");
+            case "--approve" -> step(arguments.required("--approve"));
+            default -> "requested by an operator";
+        };
+    }
+
+    private static String atMostOne(Arguments arguments, String... options) {
+        List<String> given = Stream.of(options).filter(arguments::has).toList();
+        if (given.size() > 1) {
+            throw new IllegalArgumentException(String.join(" and ", given) + " exclude each other; give one");
+        }
+        return String.join("", given);
     }
 
     private static String step(String typed) {
@@ -54,61 +71,121 @@ final class SwitchCommand {
     }
 
     ExitCode run(ConfigurationStore store, Output output) throws IOException, RefusedException {
-        RecordStore records = store.records();
-        if (Store.answer(records.read("blue-green:" + service), store).isEmpty()) {
-            throw new IOException("there is no blue-green service " + service
-                    + "; check --service, and that the instances have a colour");
+        StoredSwitch before = StoredSwitch.read(store, service);
+        if (idle) {
+            output.text("idle", idleColour(before));
+            return ExitCode.DONE;
         }
-        int version = Store.answer(records.read(name), store)
-                .map(VersionedRecord::version)
-                .orElse(RecordStore.NOT_EXISTING);
-        if (Store.answer(records.compareAndSet(name, version, request.encode(request.state(), request.text())), store)
-                instanceof RecordOutcome.Conflict) {
-            throw new RefusedException("another request to service " + service + " is under way; try again");
+        long first = before.lastNumber() + (before.open().isPresent() ? 0 : 1);
+        String answer = waits && kind == State.STATUS ? "" : request(store, first, output);
+        StoredSwitch record = StoredSwitch.read(store, service);
+        Step last = record.last().orElse(null);
+        CommandResult result = new CommandResult().with("service", service);
+        if (!waits) {
+            output.print(record.describe(withAnswer(result, answer), last));
+            return ExitCode.DONE;
+        } else if (last == null) {
+            throw new RefusedException("service " + service + " has had no switch; begin one with --to");
         }
-        SwitchRequest answer = awaitAnswer(store);
-        if (answer.state() == State.REFUSED) {
-            throw new RefusedException(answer.text());
-        } else if (answer.state() == State.FAILED) {
-            throw new IOException(answer.text());
-        }
-        output.print(new CommandResult().with("service", service).with("state", answer.text()));
-        return ExitCode.DONE;
+        SwitchWait.End end = new SwitchWait(store, service, output)
+                .await(record, Math.min(beginning(record, first), last.number()), begins() ? text : last.to());
+        Step step = end.step();
+        result.with(
+                "state", step.live() + " is live; switch to " + step.to() + ": " + step.step() + ", " + step.reason());
+        output.print(end.record().describe(result, step));
+        return isSuccess(step) ? ExitCode.DONE : ExitCode.PROBLEMS;
     }
 
-    private SwitchRequest awaitAnswer(ConfigurationStore store) throws IOException {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    private boolean begins() {
+        return kind == State.SWITCH || kind == State.RELEASE || kind == State.REHEARSE;
+    }
+
+    /** Returns the line at which the requested switch has begun. Others, such as a take-over, can have ended before. */
+    private long beginning(StoredSwitch record, long first) {
+        long found = first;
+        Step previous = null;
+        for (Step step : record.history()) {
+            if (step.number() > first
+                    && previous != null
+                    && previous.step().isLast()
+                    && (!begins() || step.to().equals(text))) {
+                found = step.number();
+            }
+            previous = step;
+        }
+        return found;
+    }
+
+    private boolean isSuccess(Step end) {
+        return switch (kind) {
+            case ABORT -> end.live().equals(end.from());
+            case BACK -> end.step() != SwitchStep.ABORTED;
+            case SWITCH, RELEASE -> end.step() == SwitchStep.COMMITTED;
+            default -> end.step() == SwitchStep.COMMITTED || end.step() == SwitchStep.REHEARSED;
+        };
+    }
+
+    private static String idleColour(StoredSwitch record) throws RefusedException {
+        String colour = record.idle();
+        if (record.open().isPresent()) {
+            throw new RefusedException("a switch is open and needs both colours; wait for its end with --wait");
+        } else if (colour == null) {
+            throw new RefusedException("the service has had only one colour; choose any other for the first switch");
+        }
+        return colour;
+    }
+
+    /** Returns the answer of an instance. The request is repeated while a deployment starts. */
+    private String request(ConfigurationStore store, long first, Output output) throws IOException, RefusedException {
+        long deadline = System.nanoTime() + (kind == State.RELEASE ? DEPLOYMENT : START).toNanos();
+        String shown = "";
         while (true) {
-            VersionedRecord stored =
-                    Store.answer(store.records().read(name), store).orElseThrow(this::unknown);
-            SwitchRequest seen = SwitchRequest.decode(stored.content());
-            if (!seen.id().equals(request.id())) {
-                throw unknown();
-            } else if (!seen.waits() && seen.state() != State.TAKEN) {
-                return seen;
-            } else if (System.nanoTime() - deadline >= 0) {
-                throw seen.waits() ? withdraw(store, stored.version()) : unknown();
+            SwitchRequest answer = new SwitchRequests(store, service).ask(kind, text);
+            if (answer.state() == State.DONE
+                    || (waits && begins() && isTried(StoredSwitch.read(store, service), first))) {
+                return answer.text();
             }
-            try {
-                Thread.sleep(PAUSE_MILLIS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw unknown();
+            String why = answer.waits()
+                    ? "no instance of service " + service
+                            + " has answered, and nothing was changed; start one, or use the"
+                            + " operations page if they run an earlier release"
+                    : answer.text();
+            boolean starting = answer.waits() || why.contains(SwitchRequest.NOT_DEPLOYED);
+            if (!waits || !begins() || !starting || System.nanoTime() - deadline >= 0) {
+                if (answer.state() == State.REFUSED) {
+                    throw new RefusedException(why);
+                }
+                throw new IOException(why);
+            } else if (!why.equals(shown)) {
+                output.say("waiting: " + why);
+                shown = why;
             }
+            SwitchWait.pause(Duration.ofSeconds(2));
         }
     }
 
-    /** Keeps an instance from carrying out the request later. */
-    private IOException withdraw(ConfigurationStore store, int version) throws IOException {
-        String why =
-                "no instance of service " + service + " has answered, and nothing was changed; start one, or use the"
-                        + " operations page if they run an earlier release";
-        RecordOutcome outcome =
-                Store.answer(store.records().compareAndSet(name, version, request.encode(State.FAILED, why)), store);
-        return outcome instanceof RecordOutcome.Applied ? new IOException(why) : unknown();
+    /** Returns whether the trial has begun by itself, by an earlier call, or on an instance that could not answer. */
+    private boolean isTried(StoredSwitch record, long first) {
+        List<SwitchStep> ofTrials = List.of(SwitchStep.PREPARE, SwitchStep.WARM, SwitchStep.GATE, SwitchStep.BAKE);
+        return kind != State.REHEARSE
+                && record.history().stream()
+                        .anyMatch(step ->
+                                step.number() >= first && step.to().equals(text) && ofTrials.contains(step.step()));
     }
 
-    private IOException unknown() {
-        return new IOException("the request may have been carried out; check with 'switch --service " + service + "'");
+    private static CommandResult withAnswer(CommandResult result, String answer) {
+        int way = answer.lastIndexOf(SwitchRequest.WAY_BACK);
+        if (way < 0) {
+            return result.with("state", answer); // from an earlier release
+        }
+        int warning = answer.lastIndexOf(SwitchRequest.WARNING, way);
+        String wayBack = answer.substring(way + SwitchRequest.WAY_BACK.length());
+        result.with("state", answer.substring(0, warning < 0 ? way : warning));
+        if (warning >= 0) {
+            result.with("warning", answer.substring(warning + SwitchRequest.WARNING.length(), way));
+        }
+        return result.with("wayBack", wayBack)
+                .withFields("wayBackOpen", !wayBack.startsWith(SwitchRequest.CLOSED))
+                .withFields("standIn", warning >= 0);
     }
 }

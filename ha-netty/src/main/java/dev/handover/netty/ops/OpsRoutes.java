@@ -106,6 +106,7 @@ final class OpsRoutes {
                 case "/leader" -> health(health.leader(group));
                 case "/in-sync" -> inSync(health, group, first(uri.parameters(), "lag"));
                 case "/ready" -> health(health.ready(group));
+                case "/traffic" -> health(health.traffic(first(uri.parameters(), "service")));
                 case "/live" -> health(health.live());
                 case "/metrics" -> metrics();
                 case "/", "/index.html" -> completedFuture(OpsAnswer.of("text/html; charset=utf-8", OpsPage.html()));
@@ -121,7 +122,7 @@ final class OpsRoutes {
                     completedFuture(OpsAnswer.text(
                             HttpResponseStatus.NOT_FOUND,
                             "there are /leader /in-sync /ready /live /metrics /status.json /events /dependencies.json"
-                                    + " /dependencies.mmd and the page at /"));
+                                    + " /traffic /dependencies.mmd and the page at /"));
             };
         } catch (IllegalArgumentException e) {
             return completedFuture(OpsAnswer.text(HttpResponseStatus.BAD_REQUEST, String.valueOf(e.getMessage())));

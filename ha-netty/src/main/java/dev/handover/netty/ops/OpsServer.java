@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <table>
  * <caption>Requests</caption>
  * <tr><td>{@code GET /leader?group=}<td>200 or 503, see {@link dev.handover.ops.OpsHealth}
+ * <tr><td>{@code GET /traffic?service=}<td>200 or 503, for the load balancer of a blue-green service
  * <tr><td>{@code GET /in-sync?group=&lag=}<td>200 or 503; {@code lag} in entries ({@code 100}) or as a time
  * ({@code 250ms}, {@code 2s})
  * <tr><td>{@code GET /ready?group=}, {@code GET /live}<td>200 or 503

@@ -169,6 +169,11 @@ enum HandoverMeter {
             "",
             "1 if the live colour of a blue-green service has no instance that can serve",
             "node"),
+    STAND_IN(
+            "handover.switch.stand.in",
+            "",
+            "1 if a blue-green service runs another version than the wanted one, outside a switch",
+            "node"),
     ARCHIVE_BEHIND(
             "handover.archive.behind",
             "entries",

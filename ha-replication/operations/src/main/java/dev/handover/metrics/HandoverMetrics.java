@@ -307,6 +307,13 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
                     .description(HandoverMeter.NOTHING_LIVE.help())
                     .tags("node", node.id().value())
                     .register(registry));
+            ofNode.add(Gauge.builder(
+                            HandoverMeter.STAND_IN.id(),
+                            node,
+                            it -> NodeColours.of(it).hasStandIn() ? 1 : 0)
+                    .description(HandoverMeter.STAND_IN.help())
+                    .tags("node", node.id().value())
+                    .register(registry));
             if (node.voterStatus().isPresent()) {
                 ofNode.add(
                         voters(HandoverMeter.VOTERS, status -> status.voters().size()));

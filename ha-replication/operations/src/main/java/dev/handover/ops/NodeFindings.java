@@ -117,6 +117,12 @@ final class NodeFindings {
                             "The live colour of service " + name + " is gone",
                             "No instance of it can serve.",
                             "Start one, or switch to another colour.");
+                } else if (item.state().endsWith(OpsBlueGreen.STANDS_IN)) {
+                    add(
+                            level,
+                            "A version stands in for the wanted one of service " + name,
+                            item.detail().lines().findFirst().orElse(""),
+                            "Start the wanted version, or choose 'keep'.");
                 } else {
                     add(level, "Service " + name + " is changing", "", "The timeline shows its progress.");
                 }

@@ -15,22 +15,36 @@ import org.jspecify.annotations.Nullable;
 /**
  * A blue-green service for operators, with the actions that are possible now: {@code switch} and {@code rehearse}
  * (a dry run) without an open switch; {@code abort}, and {@code approve} if the plan requires it, during a switch that
- * can still be rolled back.
+ * can still be rolled back; {@code back} while the way back is open; and {@code keep} for a stand-in.
  */
 record OpsBlueGreen(BlueGreen service, Function<String, SwitchPlan> plans) implements OpsService {
+    static final String STANDS_IN = " stands in";
+
     @Override
     public OpsItem item() {
         SwitchStatus status = service.status();
         boolean open = status.isSwitching();
         TreeMap<String, Double> figures = new TreeMap<>();
         figures.put("generation", (double) status.generation());
+        SwitchStatus.WayBack way = status.wayBack();
+        String wayBack = "The way back is "
+                + (way.isOpen() ? "open, to " + way.colour() + " " + way.version() : "closed: " + way.obstacle());
         String outage = service.outage().orElse(null);
         if (outage != null) {
-            return new OpsItem("services", service.service(), OpsLevel.BAD, "nothing is live", figures, outage);
+            return new OpsItem(
+                    "services", service.service(), OpsLevel.BAD, "nothing is live", figures, outage + "\n" + wayBack);
+        } else if (!status.standIn().isEmpty()) {
+            return new OpsItem(
+                    "services",
+                    service.service(),
+                    OpsLevel.WARN,
+                    status.live() + STANDS_IN,
+                    figures,
+                    status.standIn() + "\n" + wayBack);
         }
         String live = status.live() == null ? "not known yet" : status.live() + " is live";
         String state = open ? live + ", " + status.step() + " to " + status.to() : live;
-        return new OpsItem("services", service.service(), open ? OpsLevel.WARN : OpsLevel.OK, state, figures);
+        return new OpsItem("services", service.service(), open ? OpsLevel.WARN : OpsLevel.OK, state, figures, wayBack);
     }
 
     @Override
@@ -57,7 +71,7 @@ record OpsBlueGreen(BlueGreen service, Function<String, SwitchPlan> plans) imple
                 all.add(handler(
                         "switch",
                         others,
-                        "makes this colour live without interrupting clients; rolls back automatically if it is worse",
+                        "makes this colour live without interrupting clients; a new version is rolled back if it is worse",
                         target -> begin(others, target, plans)));
                 all.add(handler(
                         "rehearse",
@@ -66,6 +80,29 @@ record OpsBlueGreen(BlueGreen service, Function<String, SwitchPlan> plans) imple
                         target -> begin(
                                 others, target, colour -> plans.apply(colour).asDryRun())));
             }
+        }
+        all.addAll(orders(status));
+        return all;
+    }
+
+    private List<OpsHandler> orders(SwitchStatus status) {
+        List<OpsHandler> all = new ArrayList<>();
+        SwitchStatus.WayBack way = status.wayBack();
+        if (way.isOpen()) {
+            all.add(handler(
+                    "back",
+                    List.of(),
+                    "returns to " + way.colour() + " " + way.version()
+                            + " at once, and rejects the version that is left",
+                    target -> service.beginRollBack().thenApply(OpsBlueGreen::describeSwitch)));
+        }
+        if (!status.standIn().isEmpty() && !status.isSwitching()) {
+            all.add(handler(
+                    "keep",
+                    List.of(),
+                    "makes the version that stands in the wanted one",
+                    target -> service.keepStandIn()
+                            .thenApply(now -> now.wanted() + " " + now.wantedVersion() + " is wanted")));
         }
         return all;
     }

@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -60,13 +61,20 @@ public final class OpsHealth {
     private final HaNode node;
     private final Environment environment;
     private final Map<String, LeadershipSource> elections;
+    private final Map<String, OpsService> services;
     private final Duration confirmTimeout;
     private final long timeoutNanos;
     private final long reuseNanos;
 
     private final Map<String, Confirmation> shared = new ConcurrentHashMap<>();
 
-    OpsHealth(HaNode node, Map<String, LeadershipSource> elections, Duration confirmTimeout, Duration reuse) {
+    OpsHealth(
+            HaNode node,
+            Map<String, LeadershipSource> elections,
+            Map<String, OpsService> services,
+            Duration confirmTimeout,
+            Duration reuse) {
+        this.services = services;
         this.node = node;
         this.elections = elections;
         this.confirmTimeout = confirmTimeout;
@@ -150,6 +158,28 @@ public final class OpsHealth {
      */
     public CompletableFuture<Answer> live() {
         return check("live", this::needsRestart, node::alive, () -> "node " + node.id());
+    }
+
+    /**
+     * Returns whether a load balancer should send requests of a blue-green service here, see {@link
+     * dev.handover.takeover.bluegreen.BlueGreen#takesTraffic}. With null, the only service is used. No other node is asked.
+     */
+    public CompletableFuture<Answer> traffic(@Nullable String service) {
+        Map<String, OpsService> coloured = new TreeMap<>(services);
+        coloured.values().removeIf(shown -> !(shown instanceof OpsBlueGreen));
+        String name = service == null ? onlyOne(coloured.keySet()) : service;
+        if (name == null || !(coloured.get(name) instanceof OpsBlueGreen shown)) {
+            return completed(new Answer(
+                    false, "name one of the services " + coloured.keySet() + "; OpsModel.blueGreen adds one"));
+        }
+        return completed(node.continuity()
+                .dependencies()
+                .outage()
+                .map(outage -> new Answer(false, outage))
+                .orElseGet(() -> new Answer(
+                        shown.service().takesTraffic(),
+                        "this instance is " + shown.service().status().colour() + "; "
+                                + shown.item().state())));
     }
 
     private @Nullable String needsRestart() {

@@ -95,7 +95,7 @@ public final class OpsModel implements AutoCloseable {
         this.node = node;
         environment = NodeEnvironments.of(node);
         pauses = new Pauses(environment.nanoTime());
-        health = new OpsHealth(node, elections, confirmTimeout, reuse);
+        health = new OpsHealth(node, elections, services, confirmTimeout, reuse);
         verdict = new NodeVerdict(node, environment);
         sampler = new Sampler(environment, node.id(), this::tick, this::notifyListeners);
         events = node.events().subscribe(this::accept);
@@ -152,8 +152,8 @@ public final class OpsModel implements AutoCloseable {
     }
 
     /**
-     * Shows a blue-green service, and offers {@code switch}, {@code rehearse}, {@code abort} and {@code approve}
-     * whenever they are possible. Switches use {@link BlueGreen#plan}.
+     * Shows a blue-green service, and offers {@code switch}, {@code rehearse}, {@code abort}, {@code approve},
+     * {@code back} and {@code keep} whenever they are possible. Switches use {@link BlueGreen#plan}.
      */
     public Registration blueGreen(BlueGreen service) {
         OpsBlueGreen shown = new OpsBlueGreen(service, service::plan);

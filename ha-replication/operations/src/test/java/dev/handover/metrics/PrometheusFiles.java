@@ -155,6 +155,14 @@ final class PrometheusFiles {
                         "{{ $labels.node }} sees no instance of the live colour",
                         "Start one, or switch to another colour. See docs/operations/runbook.md#nothing-is-live"),
                 new Alert(
+                        "HandoverStandIn",
+                        "Another version serves in place of the wanted one.",
+                        name(HandoverMeter.STAND_IN) + " == 1",
+                        "5m",
+                        "warning",
+                        "{{ $labels.node }} sees a stand-in for the wanted version",
+                        "Start the wanted version, or keep the stand-in. See docs/operations/runbook.md#a-version-stands-in"),
+                new Alert(
                         "HandoverNodeSlow",
                         "A node counts as slow, compared with the others.",
                         name(HandoverMeter.SLOW) + " == 1",

@@ -16,6 +16,7 @@ import dev.handover.spring.internal.actuator.OperationsRegistrar;
 import dev.handover.spring.internal.actuator.PageEvents;
 import dev.handover.spring.internal.actuator.PartitionMeters;
 import dev.handover.spring.internal.actuator.TrafficHealth;
+import dev.handover.spring.internal.bluegreen.ReadinessGroup;
 import dev.handover.spring.internal.lifecycle.NodeElections;
 import dev.handover.spring.internal.methods.JobMethods;
 import dev.handover.spring.internal.observation.NodeObservations;
@@ -61,7 +62,7 @@ import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
  *
  * <p>The endpoint accepts these actions as a POST with JSON: {@code transfer}; {@code pause} (with the target
  * {@code 10m}, {@code 1h} or {@code 8h}) and {@code resume} of an election; and {@code switch}, {@code rehearse},
- * {@code abort} and {@code approve} of a {@code BlueGreen} bean. Because it accepts only
+ * {@code abort}, {@code approve}, {@code back} and {@code keep} of a {@code BlueGreen} bean. Because it accepts only
  * JSON, it is safe to exclude it from CSRF protection with
  * {@code csrf.ignoringRequestMatchers(EndpointRequest.toAnyEndpoint())}.
  *
@@ -86,6 +87,7 @@ public final class HandoverActuatorAutoConfiguration {
         @Override
         public void registerHints(RuntimeHints hints, @Nullable ClassLoader loader) {
             hints.resources().registerPattern(OpsPage.RESOURCE.substring(1));
+            ReadinessGroup.register(hints);
         }
     }
 

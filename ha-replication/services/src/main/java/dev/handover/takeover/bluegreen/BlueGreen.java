@@ -63,7 +63,7 @@ import org.slf4j.Logger;
  * <p>The colour covers every group of the node that no other {@code BlueGreen} names, also jobs, shared state and
  * groups that are joined later. An instance that is not live runs no job while the live colour has an instance.
  *
- * <p>The record also names the <em>wanted</em> version. Only a commit, {@link #rollBack} and {@link #confirm} change it.
+ * <p>The record also names the <em>wanted</em> version. Only a commit, {@link #rollBack} and {@link #keepStandIn} change it.
  * A version that takes over stands in until the wanted one is ready again.
  *
  * <p>A roll-back needs an instance of the old colour that is in sync in every group. Without one, {@code abort} is
@@ -244,6 +244,7 @@ public final class BlueGreen implements AutoCloseable {
             if (status.standIn().isEmpty() && !now.standIn().isEmpty()) {
                 LOG.warn("{} {}", instance.label(), now.standIn());
             }
+            instance.claim().publishStandIn(!now.standIn().isEmpty());
             status = now;
             listeners.forEach(listener -> instance.node().events().execute(() -> listener.accept(now)));
         }
@@ -344,7 +345,7 @@ public final class BlueGreen implements AutoCloseable {
      *
      * @return fails with a {@link dev.handover.SwitchRefusedException} if no version stands in
      */
-    public CompletableFuture<SwitchStatus> confirm() {
+    public CompletableFuture<SwitchStatus> keepStandIn() {
         return begun((record, evidence) ->
                 Orders.confirm(instance.service(), record, instance.node().id().value(), evidence));
     }

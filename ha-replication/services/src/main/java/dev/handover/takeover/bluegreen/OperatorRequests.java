@@ -75,7 +75,7 @@ final class OperatorRequests {
             case REHEARSE -> service.begin(service.plan(request.text()).asDryRun());
             case RELEASE -> release(request.text());
             case BACK -> service.beginRollBack();
-            case CONFIRM -> service.confirm();
+            case KEEP -> service.keepStandIn();
             case APPROVE -> service.approve(SwitchStep.valueOf(request.text()));
             case ABORT -> service.abort(request.text());
             default -> CompletableFuture.completedFuture(service.status());

@@ -215,7 +215,8 @@ final class Orders {
                 wanted.colour().equals(serving.colour()) && (serving.versions().isEmpty() || wanted.overlaps(serving));
         return asWanted || (open != null && open.isOnProbation())
                 ? ""
-                : serving + " stands in for the wanted version " + wanted + "; start that one, or confirm the stand-in";
+                : serving + " stands in for the wanted version " + wanted
+                        + "; start that one, or keep this one with 'ha-admin switch --keep'";
     }
 
     /**

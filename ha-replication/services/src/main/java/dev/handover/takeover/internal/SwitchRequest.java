@@ -28,7 +28,7 @@ public record SwitchRequest(UUID id, State state, String text) {
         /** A switch that begins only if the colour runs a new version. */
         RELEASE,
         BACK,
-        CONFIRM,
+        KEEP,
         TAKEN,
         DONE,
         REFUSED,

@@ -27,6 +27,7 @@ public final class ColourClaims {
         private final boolean namesNone;
         private volatile @Nullable String jobsWait = "the live colour is not known yet";
         private volatile String outage = "";
+        private volatile boolean standIn;
 
         private Claim(String service, Collection<GroupId> named, boolean namesNone) {
             this.service = service;
@@ -47,6 +48,11 @@ public final class ColourClaims {
         public void publish(@Nullable String whyJobsWait, String whyNothingIsLive) {
             jobsWait = whyJobsWait;
             outage = whyNothingIsLive;
+        }
+
+        /** Publishes whether another version than the wanted one serves. */
+        public void publishStandIn(boolean value) {
+            standIn = value;
         }
 
         @Override
@@ -91,6 +97,10 @@ public final class ColourClaims {
     /** Returns whether the group only shows which instances a service has. */
     public boolean isOwnElection(GroupId group) {
         return claims.stream().anyMatch(claim -> claim.namesNone && claim.named.contains(group));
+    }
+
+    public boolean hasStandIn() {
+        return claims.stream().anyMatch(claim -> claim.standIn);
     }
 
     public boolean isEmpty() {

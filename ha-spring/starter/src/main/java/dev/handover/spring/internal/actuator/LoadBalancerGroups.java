@@ -47,6 +47,9 @@ abstract class LoadBalancerGroups<G> {
         return withMembers(
                 group,
                 member -> GROUPS.keySet().stream().noneMatch(ours -> isPart(member, ours) && !allows(name, ours))
+
+                        // An instance must be ready while the live colour is gone, so that it can take over.
+                        && !(name.equals("readiness") && member.equals("handover/live-colour"))
                         && isMember(group, member));
     }
 

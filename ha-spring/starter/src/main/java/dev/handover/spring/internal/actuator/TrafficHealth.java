@@ -1,6 +1,7 @@
 package dev.handover.spring.internal.actuator;
 
 import dev.handover.spring.internal.actuator.HealthReport.Status;
+import dev.handover.spring.internal.bluegreen.ReadinessGroup;
 import dev.handover.spring.internal.bluegreen.Traffic;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import dev.handover.takeover.bluegreen.SwitchStatus;
@@ -13,9 +14,11 @@ import org.springframework.boot.availability.ReadinessState;
 /** The health group {@code traffic}: UP if this instance is ready, and has the live colour or none. */
 public final class TrafficHealth implements Supplier<HealthReport> {
     private final ListableBeanFactory beans;
+    private final ReadinessGroup readiness;
 
     public TrafficHealth(ListableBeanFactory beans) {
         this.beans = beans;
+        readiness = new ReadinessGroup(beans);
     }
 
     @Override
@@ -24,6 +27,10 @@ public final class TrafficHealth implements Supplier<HealthReport> {
                 beans.getBeanProvider(ApplicationAvailability.class).getIfUnique();
         if (availability != null && availability.getReadinessState() != ReadinessState.ACCEPTING_TRAFFIC) {
             return HealthReport.of(Status.OUT_OF_SERVICE).with("reason", "the application is not ready");
+        }
+        String problem = readiness.problem().orElse(null);
+        if (problem != null) {
+            return HealthReport.of(Status.OUT_OF_SERVICE).with("reason", problem);
         }
         Traffic traffic = beans.getBeanProvider(Traffic.class).getIfAvailable();
         if (traffic == null) {
@@ -36,6 +43,11 @@ public final class TrafficHealth implements Supplier<HealthReport> {
                 .with("colour", status.colour())
                 .with("live", Objects.toString(status.live(), ""))
                 .with("step", Objects.toString(status.step(), ""))
-                .with("reason", status.reason());
+                .with("reason", status.reason())
+                .with(
+                        "wayBack",
+                        status.wayBack().isOpen()
+                                ? "open"
+                                : "closed: " + status.wayBack().obstacle());
     }
 }

@@ -1,13 +1,15 @@
 package dev.handover.spring.internal.bluegreen;
 
+import dev.handover.internal.Environment;
 import dev.handover.spring.internal.guards.OpenBreakers;
 import dev.handover.takeover.bluegreen.BlueGreenHooks;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.IntSupplier;
+import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.availability.ApplicationAvailability;
@@ -19,14 +21,22 @@ final class ApplicationHooks implements BlueGreenHooks {
 
     private final ListableBeanFactory beans;
     private final Traffic traffic;
+    private final ExecutorService checks = Environment.SYSTEM.newPool("handover-readiness", 1, Duration.ofMinutes(1));
+    private final PolledReadiness readiness;
     private volatile List<BlueGreenHooks> own = List.of();
-    private volatile IntSupplier breakers = () -> 0;
+    private volatile @Nullable OpenBreakers breakers;
     private volatile @Nullable ApplicationAvailability availability;
     private volatile boolean started;
 
     ApplicationHooks(ListableBeanFactory beans, Traffic traffic) {
         this.beans = beans;
         this.traffic = traffic;
+        readiness = new PolledReadiness(new ReadinessGroup(beans)::problem, checks, System::nanoTime);
+    }
+
+    void close() {
+        readiness.stop();
+        checks.shutdownNow();
     }
 
     /** Finds the beans. That is done late, because they may need the {@code BlueGreen} themselves. */
@@ -42,6 +52,7 @@ final class ApplicationHooks implements BlueGreenHooks {
         while (!started) {
             Thread.sleep(POLL_MILLIS); // interrupted when the time is over
         }
+        Objects.requireNonNull(breakers, "breakers").endElapsedWaits();
         for (BlueGreenHooks hooks : own) {
             hooks.warmUp(time);
         }
@@ -58,7 +69,7 @@ final class ApplicationHooks implements BlueGreenHooks {
                 return reason;
             }
         }
-        return traffic.hang();
+        return readiness.problem().or(traffic::hang);
     }
 
     private boolean isReady() {
@@ -68,7 +79,7 @@ final class ApplicationHooks implements BlueGreenHooks {
 
     @Override
     public boolean acceptsTraffic() {
-        return isReady() && own.stream().allMatch(BlueGreenHooks::acceptsTraffic);
+        return isReady() && readiness.problem().isEmpty() && own.stream().allMatch(BlueGreenHooks::acceptsTraffic);
     }
 
     @Override
@@ -80,7 +91,7 @@ final class ApplicationHooks implements BlueGreenHooks {
 
     @Override
     public int openBreakers() {
-        return breakers.getAsInt()
+        return (breakers == null ? 0 : breakers.getAsInt())
                 + own.stream().mapToInt(BlueGreenHooks::openBreakers).sum();
     }
 

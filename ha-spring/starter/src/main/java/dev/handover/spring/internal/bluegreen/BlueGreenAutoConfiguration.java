@@ -35,7 +35,12 @@ import org.springframework.core.env.Environment;
 @ConditionalOnBean({HandoverProperties.class, HaNode.class})
 public final class BlueGreenAutoConfiguration {
     /** Starts the hooks, which are no bean, so that those of the application stay unambiguous. */
-    record Start(ApplicationHooks hooks) implements ApplicationListener<HandoverLifecycle.Joined> {
+    record Start(ApplicationHooks hooks) implements ApplicationListener<HandoverLifecycle.Joined>, AutoCloseable {
+        @Override
+        public void close() {
+            hooks.close();
+        }
+
         @Override
         public void onApplicationEvent(HandoverLifecycle.Joined event) {
             hooks.start();
@@ -74,20 +79,21 @@ public final class BlueGreenAutoConfiguration {
         String application = properties.cluster() != null
                 ? properties.cluster()
                 : environment.getProperty("spring.application.name");
-        String release = environment.getProperty("spring.application.version");
-        if (release == null && settings.autoSwitchInstances() == null) {
-            release = "unknown";
-        }
+        String release = environment.getProperty("spring.application.version", "unknown");
         BlueGreen.Builder builder = BlueGreen.builder(node, required("service", settings.service(), application))
                 .colour(required("colour", settings.colour(), null))
                 .version(required("version", settings.version(), release))
                 .traffic(monitor)
+                .balancerDelay(settings.balancerDelay())
                 .hooks(start.hooks())
                 .analysis(analysis.getIfAvailable(() -> ThresholdAnalysis.defaults()
                         .withMinRequests(settings.minRequests())
                         .withSlack(settings.latencySlack())))
                 .plans(plans.getIfAvailable(() -> settings::plan))
                 .takeOver(settings.takeOver());
+        Optional.ofNullable(settings.buildId()).ifPresent(builder::buildId);
+        Optional.ofNullable(settings.ignoredSignals())
+                .ifPresent(names -> builder.ignoreSignals(names.toArray(String[]::new)));
         Optional.ofNullable(settings.initiallyLive()).ifPresent(builder::initiallyLive);
         Optional.ofNullable(settings.autoSwitchInstances()).ifPresent(builder::autoSwitch);
         BlueGreen service = builder.start();

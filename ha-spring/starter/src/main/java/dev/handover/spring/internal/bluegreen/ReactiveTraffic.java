@@ -55,7 +55,11 @@ final class ReactiveTraffic implements WebFilter, Ordered {
                 response.getHeaders().set("Connection", "close");
             }
             HttpStatusCode status = response.getStatusCode();
-            traffic.record(began, status != null && status.is5xxServerError());
+            traffic.record(
+                    began,
+                    exchange.getRequest().getMethod().name(),
+                    exchange.getAttribute(PATTERN),
+                    status == null ? 200 : status.value());
         }));
         return Mono.defer(() -> chain.filter(exchange)).doFinally(signal -> watched.end(signal != SignalType.CANCEL));
     }

@@ -10,6 +10,7 @@ import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.Ordered;
 
 /**
@@ -60,18 +61,23 @@ final class ServletTraffic implements Filter, Ordered {
             traffic.leave();
             watched.end(true); // an asynchronous request has the server's time-out
             if (!thrown && request.isAsyncStarted()) {
-                request.getAsyncContext().addListener(new Completion(traffic, began, answer));
+                request.getAsyncContext()
+                        .addListener(
+                                new Completion(traffic, began, asked.getMethod(), asked.getAttribute(PATTERN), answer));
             } else {
-                traffic.record(began, thrown || answer.getStatus() >= 500);
+                traffic.record(
+                        began, asked.getMethod(), asked.getAttribute(PATTERN), thrown ? 500 : answer.getStatus());
             }
         }
     }
 
     /** Records an asynchronous request. It is also completed after an error or a time-out. */
-    private record Completion(Traffic traffic, long beganNanos, HttpServletResponse answer) implements AsyncListener {
+    private record Completion(
+            Traffic traffic, long beganNanos, String method, @Nullable Object pattern, HttpServletResponse answer)
+            implements AsyncListener {
         @Override
         public void onComplete(AsyncEvent event) {
-            traffic.record(beganNanos, answer.getStatus() >= 500);
+            traffic.record(beganNanos, method, pattern, answer.getStatus());
         }
 
         @Override

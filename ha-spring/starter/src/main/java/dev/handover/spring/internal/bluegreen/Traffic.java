@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The requests of this instance, and whether a load balancer should send it any. A balancer notices the new colour
@@ -21,6 +22,7 @@ public final class Traffic {
     private final LongSupplier nanoTime;
     private final AtomicInteger running = new AtomicInteger();
     private final OverdueRequests overdue;
+    private final RouteNames routes = new RouteNames();
     private volatile long progressNanos;
     private volatile long retiredNanos;
     private volatile boolean live;
@@ -85,7 +87,7 @@ public final class Traffic {
         running.decrementAndGet();
     }
 
-    void record(long beganNanos, boolean failed) {
-        monitor.record(nanoTime.getAsLong() - beganNanos, failed);
+    void record(long beganNanos, String method, @Nullable Object pattern, int status) {
+        monitor.recordResponse(routes.of(method, pattern, status), nanoTime.getAsLong() - beganNanos, status);
     }
 }

@@ -7,6 +7,7 @@ import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.ListableBeanFactory;
 
 /** Counts the open circuit breakers of the application and of its guards, except those that were forced open. */
@@ -22,10 +23,18 @@ public final class OpenBreakers implements IntSupplier {
 
     @Override
     public int getAsInt() {
-        return (int) registries.stream()
+        return (int) open().count();
+    }
+
+    /** A breaker leaves the open state only at a call, and an instance that is not live gets none. */
+    public void endElapsedWaits() {
+        open().filter(CircuitBreaker::tryAcquirePermission).forEach(CircuitBreaker::releasePermission);
+    }
+
+    private Stream<CircuitBreaker> open() {
+        return registries.stream()
                 .flatMap(registry -> registry.getAllCircuitBreakers().stream())
                 .distinct()
-                .filter(breaker -> breaker.getState() == CircuitBreaker.State.OPEN)
-                .count();
+                .filter(breaker -> breaker.getState() == CircuitBreaker.State.OPEN);
     }
 }

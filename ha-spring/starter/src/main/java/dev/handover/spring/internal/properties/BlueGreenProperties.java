@@ -12,6 +12,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param colour Colour of this instance, such as 'blue'. It turns blue-green deployment on. Default: none.
  * @param version Version of this instance. Default: spring.application.version, which comes from the jar's manifest.
+ * @param buildId Distinguishes builds with the same version. Default: a checksum of the class path.
+ * @param ignoredSignals Routes, listeners and jobs that this version has changed on purpose, such as 'GET /v1/*'. They are not
+ *     compared separately. Default: none.
  * @param service Name of the service for operators. Default: handover.cluster, or else spring.application.name.
  * @param initiallyLive Live colour at the very first start of the service. Default: that of the first instance.
  * @param bakeTime How long the new version is compared with the old one before it is committed.
@@ -20,7 +23,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param latencySlack Difference between the latencies of two versions that does not matter.
  * @param approveBefore Steps that wait for an operator's approval, such as 'switch,commit'. Default: none.
  * @param approvalTimeout How long a step waits for its approval before the switch fails.
- * @param takeOver Whether this colour becomes live when the live one has no instance left.
+ * @param takeOver Whether this colour stands in when the live one has no instance left.
  * @param autoSwitchInstances Number of ready instances of a new version at which a switch begins by itself. Default:
  *     never.
  * @param balancerDelay Longest time that the load balancer needs to notice a change of health/traffic. An instance
@@ -29,6 +32,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 public record BlueGreenProperties(
         @Nullable String colour,
         @Nullable String version,
+        @Nullable String buildId,
+        @Nullable List<String> ignoredSignals,
         @Nullable String service,
         @Nullable String initiallyLive,
         @DefaultValue("1m") Duration bakeTime,
@@ -44,6 +49,7 @@ public record BlueGreenProperties(
     public BlueGreenProperties {
         colour = name("colour", colour);
         version = name("version", version);
+        buildId = name("build-id", buildId);
         service = name("service", service);
         initiallyLive = name("initially-live", initiallyLive);
         within("bake-time", bakeTime, 100);

@@ -1,0 +1,78 @@
+package dev.handover.admin;
+
+import dev.handover.coordination.ConfigurationStore;
+import dev.handover.coordination.RecordOutcome;
+import dev.handover.coordination.RecordStore;
+import dev.handover.coordination.VersionedRecord;
+import dev.handover.takeover.internal.SwitchRequest;
+import dev.handover.takeover.internal.SwitchRequest.State;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Passes requests to the instances of a blue-green service, through one record of the store. */
+record SwitchRequests(ConfigurationStore store, String service) {
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration POLL = Duration.ofMillis(100);
+    /** How often to wait for another operator's request. Afterwards, it counts as abandoned. */
+    private static final int TURNS = 50;
+
+    /** Returns the answer. It is the request itself if no instance has taken it, and nothing was changed. */
+    SwitchRequest ask(State kind, String text) throws IOException, RefusedException {
+        SwitchRequest request = new SwitchRequest(UUID.randomUUID(), kind, text);
+        Optional<VersionedRecord> stored = read();
+        for (int turn = 0;
+                turn < TURNS && stored.filter(SwitchRequests::isUnderWay).isPresent();
+                turn++) {
+            SwitchWait.pause(POLL);
+            stored = read();
+            if (stored.filter(SwitchRequests::isUnderWay).isEmpty()) {
+                SwitchWait.pause(POLL.multipliedBy(3)); // the other operator reads the answer
+            }
+        }
+        if (write(stored.map(VersionedRecord::version).orElse(RecordStore.NOT_EXISTING), request.encode(kind, text))
+                instanceof RecordOutcome.Conflict) {
+            throw new RefusedException("another request to service " + service + " is under way; try again");
+        }
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        for (stored = read(); stored.isPresent(); stored = read()) {
+            SwitchRequest seen = SwitchRequest.decode(stored.get().content());
+            if (!seen.id().equals(request.id())) {
+                break;
+            } else if (!isUnderWay(stored.get())) {
+                return seen;
+            } else if (System.nanoTime() - deadline >= 0) {
+                // The withdrawal keeps an instance from carrying out the request later.
+                if (seen.waits()
+                        && write(stored.get().version(), request.encode(State.FAILED, "withdrawn"))
+                                instanceof RecordOutcome.Applied) {
+                    return request;
+                }
+                break;
+            }
+            SwitchWait.pause(POLL);
+        }
+        return new SwitchRequest(
+                request.id(),
+                State.FAILED,
+                "the request may have been carried out; check with 'switch --service " + service + "'");
+    }
+
+    private static boolean isUnderWay(VersionedRecord stored) {
+        try {
+            SwitchRequest request = SwitchRequest.decode(stored.content());
+            return request.waits() || request.state() == State.TAKEN;
+        } catch (IllegalArgumentException e) {
+            return true; // from a later release
+        }
+    }
+
+    private Optional<VersionedRecord> read() throws IOException {
+        return Store.answer(store.records().read(SwitchRequest.name(service)), store);
+    }
+
+    private RecordOutcome write(int version, byte[] content) throws IOException {
+        return Store.answer(store.records().compareAndSet(SwitchRequest.name(service), version, content), store);
+    }
+}
