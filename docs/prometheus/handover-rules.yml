@@ -74,6 +74,14 @@ groups:
         annotations:
           summary: "{{ $labels.node }} sees no instance of the live colour"
           remedy: "Start one, or switch to another colour. See docs/operations/runbook.md#nothing-is-live"
+      - alert: HandoverStandIn
+        expr: handover_switch_stand_in == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.node }} sees a stand-in for the wanted version"
+          remedy: "Start the wanted version, or keep the stand-in. See docs/operations/runbook.md#a-version-stands-in"
       - alert: HandoverNodeSlow
         expr: handover_slow == 1
         for: 15m

@@ -52,6 +52,7 @@ class ManualFragmentsTest {
             new Reader("NightlyJobPageIT", "guides/jobs.md", "@Component\nclass Billing {\n    private final Bills"),
             new Reader("PartitionJobsTest", "guides/partitions.md", "@Component\nclass Shipping"),
             new Reader("ReadmeStepsIT", "../README.md", "@RestController\nclass Stock"),
+            new Reader("ReleasePipelineTest", "guides/blue-green-setup.md", "import "),
             new Reader("OutboxPageIT", "guides/outbox.md", "import "),
             new Reader("SharedStatePageIT", "guides/rate-limits.md", "import "),
             new Reader("SharedPageTest", "guides/rate-limits.md", "@Component\nclass RateLimitFilter"),
@@ -82,8 +83,6 @@ class ManualFragmentsTest {
             "assertThat(List.of(stock, Await.get(later), Await.get(bounded))).containsOnly(7);",
             "EndpointGroup.<Client>named",
             "assertThat(List.of(tea, Await.get(later))).containsOnly(7);",
-            "BlueGreen.builder",
-            "orders.close();",
             "new JdbcFence",
             "Await.get(billed); Await.until(\"the commit\", () -> fence.highest() > 0);",
             ".proofs()",
@@ -122,7 +121,6 @@ class ManualFragmentsTest {
                     CompletableFuture<Integer> stockAsync(String item) { return CompletableFuture.completedFuture(7); }
                     CompletableFuture<Void> pingAsync() { return CompletableFuture.completedFuture(null); }
                 }
-                static class WarmCaches implements BlueGreenHooks {}
                 interface Prometheus { String scrape(); }
 
                 Client client = new Client(), clientA = client, clientB = client, clientC = client;

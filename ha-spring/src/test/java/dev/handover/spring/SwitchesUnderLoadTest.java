@@ -162,7 +162,7 @@ class SwitchesUnderLoadTest {
     }
 
     private Child startBalancer() throws IOException {
-        String backend = PageSource.block("guides/blue-green.md", "haproxy", "backend orders");
+        String backend = PageSource.block("guides/blue-green-setup.md", "haproxy", "backend orders");
         for (int i = 0; i < shops.size(); i++) {
             backend = backend.replace("10.0.0." + (i + 1) + ":8080", "127.0.0.1:" + shops.get(i).port);
         }
@@ -230,6 +230,13 @@ class SwitchesUnderLoadTest {
             victim.processes.getLast().awaitExit(LIMIT);
             victim.start();
             victim.awaitReady();
+        }
+        if (end.startsWith("COMMITTED")) { // a switch to the same processes would be the way back
+            Shop retired = shops.get(from.equals("blue") ? 0 : 2);
+            retired.processes.getLast().signal("TERM");
+            retired.processes.getLast().awaitExit(LIMIT);
+            retired.start();
+            retired.awaitReady();
         }
     }
 

@@ -66,6 +66,7 @@ class OpsActionsTest {
     private BlueGreen blue;
     private BlueGreen green;
     private OpsServer server;
+    private volatile SwitchStep held = SwitchStep.SWITCH;
 
     @BeforeEach
     void start() throws Exception {
@@ -74,9 +75,7 @@ class OpsActionsTest {
         green = service(nodes.b, nodes.logB, "green");
         nodes.modelA.blueGreen(blue, colour -> {
             SwitchPlan plan = SwitchPlan.to(colour).withBakeTime(Duration.ofMillis(200));
-            return colour.equals("green")
-                    ? plan.withApprovalBefore(Duration.ofMinutes(1), SwitchStep.SWITCH)
-                    : plan.withApprovalBefore(Duration.ofMinutes(1), SwitchStep.COMMIT);
+            return plan.withApprovalBefore(Duration.ofMinutes(1), held);
         });
         server = nodes.keep(OpsServer.builder(nodes.modelA).actions(TOKEN).start());
         Await.until(
@@ -152,11 +151,18 @@ class OpsActionsTest {
         Await.until("the way back is another switch", () -> status().contains("\"targets\":[\"blue\"]"));
         done("switch", "shop", "blue");
         Await.until("blue leads", () -> nodes.logA.status().role() == Role.LEADER);
+        Await.until(
+                "without a trial",
+                () -> green.status().step() == SwitchStep.COMMITTED
+                        && !green.isLive()
+                        && !blue.status().isSwitching());
+        held = SwitchStep.COMMIT;
+        done("switch", "shop", "green");
         Await.until("it is watched", () -> green.status().step() == SwitchStep.BAKE);
         Await.until("and may be taken back", () -> status().contains("\"abort\""));
-        assertThat(done("abort", "shop", "")).contains("ROLL_BACK, green is live");
+        assertThat(done("abort", "shop", "")).contains("ROLL_BACK, blue is live");
         awaitStep(SwitchStep.ROLLED_BACK);
-        Await.until("green leads again", () -> nodes.logB.status().role() == Role.LEADER);
+        Await.until("blue leads again", () -> nodes.logA.status().role() == Role.LEADER);
     }
 
     private Partitions partitions(HaNode node) {
@@ -288,10 +294,12 @@ class OpsActionsTest {
             screen.asks(shop, "shop", "approve", "SWITCH", "SWITCH is approved");
             screen.sees(shop, "green is live");
             awaitStep(SwitchStep.COMMITTED);
-            screen.asks(shop, "shop", "switch", "blue", "the switch to blue is in step PREPARE, green is live");
-            screen.sees(shop, "blue is live, BAKE to blue");
-            screen.asks(shop, "shop", "abort", "", "the switch to blue is in step ROLL_BACK, green is live");
-            screen.sees(shop, "green is live");
+            screen.asks(shop, "shop", "back", "", "the switch to blue is in step COMMIT, blue is live");
+            held = SwitchStep.COMMIT;
+            screen.asks(shop, "shop", "switch", "green", "the switch to green is in step PREPARE, blue is live");
+            screen.sees(shop, "green is live, BAKE to green");
+            screen.asks(shop, "shop", "abort", "", "the switch to green is in step ROLL_BACK, blue is live");
+            screen.sees(shop, "blue is live");
             awaitStep(SwitchStep.ROLLED_BACK);
 
             screen.asks("election billing", "billing", "pause", "10m", "there is no leader until ");

@@ -162,7 +162,8 @@ public final class OpsHealth {
 
     /**
      * Returns whether a load balancer should send requests of a blue-green service here, see {@link
-     * dev.handover.takeover.bluegreen.BlueGreen#takesTraffic}. With null, the only service is used. No other node is asked.
+     * dev.handover.takeover.bluegreen.BlueGreen#takesTraffic}. With null, the only service is used. No other node is
+     * asked.
      */
     public CompletableFuture<Answer> traffic(@Nullable String service) {
         Map<String, OpsService> coloured = new TreeMap<>(services);

@@ -13,6 +13,7 @@ import dev.handover.replication.transport.Transport;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import dev.handover.takeover.bluegreen.SwitchPlan;
 import dev.handover.takeover.bluegreen.SwitchResult;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -29,6 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.http.HttpStatus;
@@ -49,8 +52,14 @@ class BlueGreenPropertyTest {
 
     @EnableAutoConfiguration
     @RestController
-    static class Shop {
+    static class Shop implements HealthIndicator {
+        volatile boolean ready = true;
         volatile boolean fails;
+
+        @Override
+        public Health health() {
+            return (ready ? Health.up() : Health.down()).build();
+        }
 
         @GetMapping("/orders")
         CompletableFuture<String> order() {
@@ -60,6 +69,7 @@ class BlueGreenPropertyTest {
         }
     }
 
+    @SuppressWarnings("try") // blue is replaced
     @Test
     void shouldJudgeVersionsByTheirRequestsAndTellTheBalancer() throws Exception {
         try (Memory memory = new Memory(directory);
@@ -71,13 +81,24 @@ class BlueGreenPropertyTest {
             assertThat(get(blue, "/orders").headers().firstValue("Connection")).isEmpty();
             assertThat(get(green, "/orders").headers().firstValue("Connection")).hasValue("close");
 
-            assertThat(switchTo(green, true).reason()).startsWith("more errors");
+            assertThat(switchTo(green, true).reason()).contains("more errors in GET /orders");
             assertThat(switchTo(green, false).reason()).isEqualTo("drained");
             assertThat(get(green, TRAFFIC).statusCode()).isEqualTo(200);
             assertThat(get(blue, TRAFFIC).statusCode()).isEqualTo(503);
             assertThat(get(blue, "/orders").headers().firstValue("Connection")).hasValue("close");
-            assertThat(switchTo(blue, true).reason()).startsWith("more errors");
+            checkReadinessGroup(blue, green);
+            blue.close();
+            checkNextRelease(memory, green);
+        }
+    }
 
+    private void checkNextRelease(Memory memory, ConfigurableApplicationContext green) throws Exception {
+        try (ConfigurableApplicationContext blue = run(memory, "blue", "servlet")) {
+            Await.until(
+                    "the new process is known",
+                    () -> blue.getBean(BlueGreen.class).status().wayBack().isOpen());
+
+            assertThat(switchTo(blue, true).reason()).contains("more errors in GET /orders");
             checkBreakerAndOwnPlan(blue);
             green.getBean(HaNode.class).close();
             Await.until(
@@ -88,10 +109,24 @@ class BlueGreenPropertyTest {
                                     .value()
                             == 1);
             assertThat(get(blue, "/actuator/health").statusCode()).isEqualTo(503);
+            assertThat(get(blue, "/actuator/health/readiness").statusCode()).isEqualTo(200);
             Await.until(
                     "the page says so",
                     () -> get(blue, "/actuator/handover").body().contains("The live colour of service orders is gone"));
         }
+    }
+
+    private static void checkReadinessGroup(ConfigurableApplicationContext idle, ConfigurableApplicationContext live)
+            throws Exception {
+        live.getBean(Shop.class).ready = false;
+        assertThat(get(live, TRAFFIC).statusCode()).isEqualTo(503);
+        live.getBean(Shop.class).ready = true;
+        idle.getBean(Shop.class).ready = false;
+        Await.until("the way back closes", () -> live.getBean(BlueGreen.class)
+                .status()
+                .wayBack()
+                .obstacle()
+                .contains("the health group readiness is DOWN"));
     }
 
     private static void checkBreakerAndOwnPlan(ConfigurableApplicationContext blue) throws Exception {
@@ -101,6 +136,10 @@ class BlueGreenPropertyTest {
                 .circuitBreakers()
                 .circuitBreaker("prices")
                 .transitionToOpenState();
+        blue.getBean(GuardRegistry.class)
+                .circuitBreakers()
+                .circuitBreaker("recovered", CircuitBreakerConfig.ofDefaults())
+                .transitionToOpenStateFor(Duration.ZERO);
         page.blueGreen(
                 service, colour -> SwitchPlan.to(colour).withApprovalBefore(Duration.ofHours(1), SwitchStep.COMMIT));
         page.blueGreen(service); // as the starter does when the application is ready
@@ -157,6 +196,7 @@ class BlueGreenPropertyTest {
                 "--handover.node-id=" + colour,
                 "--handover.data-directory=" + directory.resolve(colour),
                 "--server.port=0",
+                "--management.endpoint.health.group.readiness.include=*",
                 "--server.address=127.0.0.1",
                 "--server.shutdown=immediate",
                 "--management.endpoints.web.exposure.include=health,handover");

@@ -218,11 +218,11 @@ class DeploymentIT {
                 .isGreaterThan(Duration.ofSeconds(15));
     }
 
-    /** Replaces the Deployment by the two of docs/guides/blue-green.md. */
+    /** Replaces the Deployment by the two of docs/guides/blue-green-setup.md. */
     @Test
     @Order(9)
     void shouldRejectABadColourAndSwitchToAGoodOne() throws IOException {
-        String blue = manifest("guides/blue-green.md");
+        String blue = manifest("guides/blue-green-setup.md");
         String green = blue.replace("blue", "green");
         cluster.apply(blue);
         awaitStart("colour=blue", 2);

@@ -133,8 +133,13 @@ public final class Drill {
                 load.noticed();
                 Thread.sleep(bakeMillis); // an undisturbed period for comparison
                 note(undisturbed, "undisturbed", load);
-                String wanted = live.equals("blue") ? "green" : "blue";
                 boolean back = rollBackEvery > 0 && i % rollBackEvery == 0;
+                if (back && live.equals("green")) { // the way back has no bake time that could be aborted
+                    out.println("way back: " + http.ask("POST", port, "/switch/blue"));
+                    note(backs, "back", load);
+                    live = "blue";
+                }
+                String wanted = live.equals("blue") ? "green" : "blue";
                 String result = back ? switchAndBack(port, wanted, load) : http.ask("POST", port, "/switch/" + wanted);
                 out.printf("switch %d to %s: %s%n", i, wanted, result);
                 note(back ? backs : there, back ? "back" : "there", load);

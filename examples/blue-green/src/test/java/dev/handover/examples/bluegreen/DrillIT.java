@@ -29,7 +29,8 @@ class DrillIT {
                 .contains("\"failed\":0,\"lost\":0,");
         assertThat(lines).anySatisfy(line -> assertThat(line).startsWith("  back "));
         assertThat(lines).anySatisfy(line -> assertThat(line).startsWith("switch 1 to green: COMMITTED live=green"));
-        assertThat(lines).anySatisfy(line -> assertThat(line).startsWith("switch 2 to blue: ROLLED_BACK live=green"));
+        assertThat(lines).anySatisfy(line -> assertThat(line).startsWith("way back: COMMITTED live=blue"));
+        assertThat(lines).anySatisfy(line -> assertThat(line).startsWith("switch 2 to green: ROLLED_BACK live=blue"));
         System.out.println(String.join("\n", lines));
     }
 

@@ -203,14 +203,14 @@ final class Company implements AutoCloseable {
         return processes.get(name).output();
     }
 
-    /** Asks an instance for a switch to green. */
-    HttpResponse<String> beginSwitch(String name) throws IOException, InterruptedException {
+    /** Asks an instance for an action of the operations page. */
+    HttpResponse<String> act(String name, String action, String target) throws IOException, InterruptedException {
         return http.send(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port(name) + "/actuator/handover/switch"))
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port(name) + "/actuator/handover/" + action))
                         .timeout(LONG)
                         .header("Content-Type", "application/json")
                         .POST(HttpRequest.BodyPublishers.ofString(
-                                "{\"subject\":\"orders\",\"target\":\"green\",\"confirm\":\"orders\"}"))
+                                "{\"subject\":\"orders\",\"target\":\"" + target + "\",\"confirm\":\"orders\"}"))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
     }

@@ -48,6 +48,7 @@ final class Tour {
             tour.failDependencies();
             tour.restartAnInstance();
             tour.releaseABadVersion();
+            tour.goBackAfterACommit();
             tour.releaseAGoodVersion();
             tour.killTheLeader();
             tour.audit();
@@ -102,21 +103,35 @@ final class Tour {
                 true);
     }
 
-    private void releaseAGoodVersion() throws Exception {
+    private void goBackAfterACommit() throws Exception {
         start(company, "green", 3, "c", "d");
+        switchToGreen("COMMITTED");
+        long ordered = System.nanoTime();
+        HttpResponse<String> answer = company.act("c", "back", "");
+        check(answer.statusCode() == 200, "the way back was refused: " + answer.body());
+        Await.until("blue is live", Company.LONG, () -> traffic("live").equals("blue"));
+        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - ordered);
+        check(millis < 2000, "the way back took " + millis + " ms");
+        await("blue leads", () -> traffic("step").equals("COMMITTED"));
+        report("Version 3 was committed, and an operator went back. Version 1 was live after " + millis + " ms", false);
+    }
+
+    private void releaseAGoodVersion() throws Exception {
         String reason = switchToGreen("COMMITTED");
         check(reason.matches("(\\S+: )?drained"), "blue is still needed: " + reason);
         long last = Collections.max(customers.acknowledged.values());
         await("only c and d ship", () -> sendersAfter(last).equals(ports("c", "d")));
         company.kill("a");
         company.kill("b");
-        report("Version 3 has taken over requests, partitions and state. Both blue instances were killed", false);
+        report(
+                "Released again, version 3 has taken over requests, partitions and state. Both blue instances were killed",
+                false);
     }
 
     /** Returns the reason of the outcome, after checking the outcome. */
     private String switchToGreen(String outcome) throws Exception {
         String earlier = traffic("reason");
-        HttpResponse<String> answer = company.beginSwitch("a");
+        HttpResponse<String> answer = company.act("a", "switch", "green");
         check(answer.statusCode() == 200, "the switch was refused: " + answer.body());
         await("the switch ends", () -> !traffic("reason").equals(earlier) && OUTCOMES.contains(traffic("step")));
         check(traffic("step").equals(outcome), "the switch was not " + outcome + ": " + traffic("reason"));

@@ -63,8 +63,8 @@ import org.slf4j.Logger;
  * <p>The colour covers every group of the node that no other {@code BlueGreen} names, also jobs, shared state and
  * groups that are joined later. An instance that is not live runs no job while the live colour has an instance.
  *
- * <p>The record also names the <em>wanted</em> version. Only a commit, {@link #rollBack} and {@link #keepStandIn} change it.
- * A version that takes over stands in until the wanted one is ready again.
+ * <p>The record also names the <em>wanted</em> version. Only a commit, {@link #rollBack} and {@link #keepStandIn}
+ * change it. A version that takes over stands in until the wanted one is ready again.
  *
  * <p>A roll-back needs an instance of the old colour that is in sync in every group. Without one, {@code abort} is
  * refused, and a switch that would roll back waits until the time-out. It then ends as aborted with the new colour
@@ -273,9 +273,9 @@ public final class BlueGreen implements AutoCloseable {
     }
 
     /**
-     * Returns whether a load balancer should send requests here: this instance {@linkplain BlueGreenHooks#acceptsTraffic
-     * accepts them}, and is live or was so within the {@linkplain Builder#balancerDelay balancer's delay}. Once this has
-     * been called, the drain waits until the balancer has moved on.
+     * Returns whether a load balancer should send requests here: this instance {@linkplain
+     * BlueGreenHooks#acceptsTraffic accepts them}, and is live or was so within the {@linkplain Builder#balancerDelay
+     * balancer's delay}. Once this has been called, the drain waits until the balancer has moved on.
      */
     public boolean takesTraffic() {
         return balancer.takesTraffic() && !closed.get();
@@ -321,11 +321,12 @@ public final class BlueGreen implements AutoCloseable {
     }
 
     /**
-     * Returns to the previous version at once, and rejects the one that is left. Nothing is compared, and no approval is
-     * needed. Before the commit, it rolls the open switch back. {@link SwitchStatus#wayBack} says whether it is possible.
+     * Returns to the previous version at once, and rejects the one that is left. Nothing is compared, and no approval
+     * is needed. Before the commit, it rolls the open switch back. {@link SwitchStatus#wayBack} says whether it is
+     * possible.
      *
-     * @return completes when the previous version leads, as committed or, in an open switch, as rolled back. Fails as {@link
-     *     #switchTo} does
+     * @return completes when the previous version leads, as committed or, in an open switch, as rolled back. Fails as
+     *     {@link #switchTo} does
      */
     public CompletableFuture<SwitchResult> rollBack() {
         return ended(this::goBack);
@@ -507,7 +508,9 @@ public final class BlueGreen implements AutoCloseable {
             return this;
         }
 
-        /** Names the version of this instance; default {@code unknown}. All instances of a colour must have the same. */
+        /**
+         * Names the version of this instance; default {@code unknown}. All instances of a colour must have the same.
+         */
         public Builder version(String value) {
             version = Colours.check("version", value);
             return this;
@@ -523,8 +526,8 @@ public final class BlueGreen implements AutoCloseable {
         }
 
         /**
-         * Names at most 50 {@linkplain TrafficMonitor signals} that this version has changed on purpose, such as a removed
-         * route. They are not compared separately when it is tried. A final {@code *} matches any text.
+         * Names at most 50 {@linkplain TrafficMonitor signals} that this version has changed on purpose, such as a
+         * removed route. They are not compared separately when it is tried. A final {@code *} matches any text.
          */
         public Builder ignoreSignals(String... names) {
             if (names.length > 50 || Stream.of(names).anyMatch(name -> !name.matches("[^,]{1,100}"))) {

@@ -67,7 +67,9 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
                 : finding;
     }
 
-    /** Returns the old version's traffic: in the same period if it still answers enough, otherwise before the switch. */
+    /**
+     * Returns the old version's traffic: in the same period if it still answers enough, otherwise before the switch.
+     */
     private TrafficSample baseline() {
         TrafficSample concurrent = sum(current.from(), InstanceReport::since);
         long enough = Math.max(

@@ -73,7 +73,7 @@ final class OperatorRequests {
         return switch (request.state()) {
             case SWITCH -> service.begin(service.plan(request.text()));
             case REHEARSE -> service.begin(service.plan(request.text()).asDryRun());
-            case RELEASE -> release(request.text());
+            case RELEASE -> release(Colours.check(request.text()));
             case BACK -> service.beginRollBack();
             case KEEP -> service.keepStandIn();
             case APPROVE -> service.approve(SwitchStep.valueOf(request.text()));

@@ -5,7 +5,6 @@ import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.takeover.bluegreen.SwitchCore.Decision;
 import dev.handover.takeover.bluegreen.SwitchStatus.WayBack;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -106,9 +105,13 @@ final class Orders {
                 && reports.stream().allMatch(report -> release.includes(colour, report.version()));
     }
 
-    /** If both colours have the same build, releases differ only in settings. A new process may then be a new release. */
+    /**
+     * If both colours have the same build, releases differ only in settings. A new process may then be a new release.
+     */
     private static boolean mayBeNew(Release previous, Release wanted, Evidence evidence) {
-        return !Collections.disjoint(previous.versions(), wanted.versions())
+        return wanted.versions().stream()
+                        .anyMatch(one -> previous.versions().contains(one)
+                                || previous.versions().contains(Release.nameOf(one)))
                 && !evidence.instancesOf(previous.colour()).stream()
                         .allMatch(report -> report.standby().wasLive());
     }

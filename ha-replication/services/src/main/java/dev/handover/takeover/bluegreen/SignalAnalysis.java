@@ -31,6 +31,8 @@ final class SignalAnalysis {
     private static final int FAILED_REQUESTS = 10;
     /** Share of the expected successes that is an ordinary change of traffic. */
     private static final double USUAL = 0.8;
+    /** Share of the expected successes down to which a burst of refusals in a lull gets time to pass. */
+    private static final double LULL = 0.55;
     /** Share of the expected successes below which the number of refusals does not matter. */
     private static final double COLLAPSED = 0.25;
     /** Shortest time over which successes per second are judged, unless the bake time is shorter. */
@@ -77,19 +79,24 @@ final class SignalAnalysis {
 
     Finding judge(Duration baked) {
         boolean atEnd = reported.compareTo(plan.bakeTime()) >= 0;
-        if ((atEnd || reported.compareTo(SHORTEST) >= 0) && losesSuccesses(all, all, threshold(1), atEnd)) {
+        boolean timedOut = baked.compareTo(plan.timeout(SwitchStep.BAKE)) >= 0;
+        double limit = timedOut ? USUAL : atEnd ? LULL : COLLAPSED;
+        if ((atEnd || reported.compareTo(SHORTEST) >= 0) && losesSuccesses(all, all, threshold(1), limit)) {
             return failed("the service succeeds less often", all.before.minute(), all.since);
         }
         List<String> signals = Stream.concat(jobs.stream(), routes.stream()).toList();
         for (String signal : signals) {
-            if (failsMoreOften(signal)) {
-                return failed(signal + " fails more often", old.before(signal).latest(), fresh.since(signal));
+            if (failsMoreOften(signal, atEnd)) {
+                return failed("more errors in " + signal, old.before(signal).latest(), fresh.since(signal));
             } else if (atEnd && !Signals.isJob(signal) && isRefused(signal)) {
                 return failed(
                         signal + " succeeds less often, while more requests are turned away",
                         old.before(signal).minute(),
                         fresh.since(signal));
             }
+        }
+        if (atEnd && losesSuccesses(all, all, threshold(1), USUAL)) {
+            return new Finding(Verdict.UNDECIDED, "refusals may be replacing successes: " + all.since);
         }
         List<String> doubtful = signals.stream().filter(this::isDoubtful).toList();
         String summary = Stream.of(
@@ -117,7 +124,7 @@ final class SignalAnalysis {
                                 : "")
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining("; "));
-        boolean waits = !doubtful.isEmpty() && baked.compareTo(plan.timeout(SwitchStep.BAKE)) < 0;
+        boolean waits = !doubtful.isEmpty() && !timedOut;
         return new Finding(waits ? Verdict.UNDECIDED : Verdict.PASS, summary);
     }
 
@@ -132,11 +139,13 @@ final class SignalAnalysis {
                         + (signals.size() > NAMED ? " and " + (signals.size() - NAMED) + " more" : "");
     }
 
-    private boolean failsMoreOften(String signal) {
+    private boolean failsMoreOften(String signal, boolean atEnd) {
         Outcomes before = old.before(signal).latest();
         Outcomes since = fresh.since(signal);
         boolean isJob = Signals.isJob(signal);
-        if (margin < 1
+        if (!isJob && since.failed() < (atEnd ? 2 : FAILED_REQUESTS)) {
+            return false; // the first requests of a process can fail together
+        } else if (margin < 1
                 && before.failed() == 0
                 && since.served() == 0
                 && since.failed() >= (isJob && before.admitted() == 0 ? FAILED_RUNS : FAILED_REQUESTS)) {
@@ -164,7 +173,7 @@ final class SignalAnalysis {
         Requests suspects = steady && !fresh.since().containsKey(Signals.OTHERS) && !hasSuccessor(own)
                 ? own.plus(requests(Signals.UNROUTED))
                 : own;
-        return losesSuccesses(own, suspects, threshold(routes.size()), true);
+        return losesSuccesses(own, suspects, threshold(routes.size()), LULL);
     }
 
     /** Returns whether a new route could be this one under another name. */
@@ -176,9 +185,9 @@ final class SignalAnalysis {
                                 && fresh.since(other).served() > least);
     }
 
-    private boolean losesSuccesses(Requests own, Requests suspects, double threshold, boolean atEnd) {
-        return loses(own, suspects, Outcomes::served, threshold, atEnd)
-                || loses(own, suspects, Outcomes::succeeded, threshold, atEnd);
+    private boolean losesSuccesses(Requests own, Requests suspects, double threshold, double limit) {
+        return loses(own, suspects, Outcomes::served, threshold, limit)
+                || loses(own, suspects, Outcomes::succeeded, threshold, limit);
     }
 
     /**
@@ -186,14 +195,15 @@ final class SignalAnalysis {
      *
      * @param suspects the requests among which the missing ones can have been turned away
      * @param good counts the successes, with or without redirects
+     * @param limit share of the expected successes below which they count as rarer
      */
     private boolean loses(
-            Requests own, Requests suspects, ToLongFunction<Outcomes> good, double threshold, boolean atEnd) {
+            Requests own, Requests suspects, ToLongFunction<Outcomes> good, double threshold, double limit) {
         ToLongFunction<Outcomes> away = outcomes -> outcomes.all() - outcomes.failed() - good.applyAsLong(outcomes);
         long before = good.applyAsLong(own.before.minute());
         long since = good.applyAsLong(own.since);
         double expected = expected(own, good);
-        if (since >= USUAL * expected
+        if (since >= limit * expected
                 || surprise(since, since + before, USUAL * expected / (USUAL * expected + before)) <= threshold) {
             return false;
         }
@@ -202,7 +212,7 @@ final class SignalAnalysis {
         double perMissing = (awaySince - expected(suspects, away)) / (expected - since);
         // If most clients are turned away, they may give up. If all traffic has ended, the usual refusals remain.
         boolean collapsed = since < COLLAPSED * expected && perMissing > (own.equals(suspects) ? 0.05 : 0.5);
-        boolean replaced = atEnd && perMissing > 0.5 && perMissing < 2;
+        boolean replaced = perMissing > 0.5 && perMissing < 2;
         return (collapsed || replaced)
                 && increase(awayBefore, awayBefore + before, awaySince, awaySince + since, margin) > threshold;
     }

@@ -3,6 +3,7 @@ package dev.handover.takeover.bluegreen;
 import dev.handover.takeover.bluegreen.Signals.Baseline;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -71,17 +72,22 @@ final class SignalCounters {
             Outcomes minute = Outcomes.NONE;
             Outcomes latest = Outcomes.NONE;
             int activity = 0;
+            long[] refusals = new long[6];
             for (Period period : periods) {
-                long age = now - period.endNanos;
+                long age = Math.max(0, now - period.endNanos);
                 if (age < MINUTE) {
                     minute = minute.plus(period.outcomes);
+                    refusals[(int) (6 * age / MINUTE)] += period.outcomes.refused();
                     activity |= period.outcomes.served() == 0 ? 0 : 1 << (int) (6 * age / MINUTE);
                 }
                 if (latest.served() > 0 || latest.failed() < BROKEN) {
                     latest = latest.plus(period.outcomes);
                 }
             }
-            return new Baseline(minute, latest, activity);
+            Arrays.sort(refusals); // a crawler's burst must not excuse the refusals of the new version
+            long usual = Math.min(minute.refused(), 6 * (refusals[2] + 1));
+            return new Baseline(
+                    new Outcomes(minute.succeeded(), minute.redirected(), usual, minute.failed()), latest, activity);
         }
     }
 

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * message and run of a job. Only successes are timed. Any number of threads may use it.
  *
  * <p>Each <em>signal</em>, such as a route or a job, is also compared by itself. Its name must be the same in both
- * versions, and must not contain ids. Beyond 400 routes and listeners and 100 jobs, signals are not compared separately.
+ * versions, and must not contain ids. Beyond 400 routes and listeners and 100 jobs, signals are not compared
+ * separately.
  */
 public final class TrafficMonitor {
     private static final long SLICE_NANOS = 250_000_000L;
@@ -135,7 +136,9 @@ public final class TrafficMonitor {
         record(Signals.UNROUTED, nanos, failed);
     }
 
-    /** Records the end of a request or message, for the whole service and for a signal such as {@code listener mail}. */
+    /**
+     * Records the end of a request or message, for the whole service and for a signal such as {@code listener mail}.
+     */
     public void record(String signal, long nanos, boolean failed) {
         count(signal, nanos, failed ? Outcomes.Kind.FAILED : Outcomes.Kind.SUCCEEDED);
     }

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param previous what served before the wanted version; null if there is nothing to go back to
  * @param standIns number of take-overs from the wanted version since it last served for a long time
  * @param known versions that were wanted or tried, oldest first; no switch to them begins by itself
- * @param rejected {@code COLOUR:VERSION} of versions that have failed or that an operator has left; they do not take over
+ * @param rejected {@code COLOUR:VERSION} of versions that have failed or that an operator has left; they do not take
+ *     over
  */
 record Versions(Release wanted, @Nullable Release previous, int standIns, List<String> known, List<String> rejected) {
     private static final int KEPT = 64;

@@ -13,8 +13,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param colour Colour of this instance, such as 'blue'. It turns blue-green deployment on. Default: none.
  * @param version Version of this instance. Default: spring.application.version, which comes from the jar's manifest.
  * @param buildId Distinguishes builds with the same version. Default: a checksum of the class path.
- * @param ignoredSignals Routes, listeners and jobs that this version has changed on purpose, such as 'GET /v1/*'. They are not
- *     compared separately. Default: none.
+ * @param ignoredSignals Routes, listeners and jobs that this version has changed on purpose, such as 'GET /v1/*'. They
+ *     are not compared separately. Default: none.
  * @param service Name of the service for operators. Default: handover.cluster, or else spring.application.name.
  * @param initiallyLive Live colour at the very first start of the service. Default: that of the first instance.
  * @param bakeTime How long the new version is compared with the old one before it is committed.

@@ -2,9 +2,14 @@ package dev.handover.spring.internal.bluegreen;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.takeover.bluegreen.TrafficMonitor;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,6 +33,30 @@ class TrafficTest {
     private long seconds;
     private final Traffic traffic =
             new Traffic(new TrafficMonitor(), Duration.ofSeconds(10), () -> TimeUnit.SECONDS.toNanos(seconds));
+
+    @Test
+    void shouldNameRoutesThatClientsCannotMultiply() {
+        RouteNames names = new RouteNames();
+        assertThat(names.of("POST", "/orders/{id}", 404)).isEqualTo("POST /orders/{id}");
+        assertThat(names.of("GET", "/**", 200)).isEqualTo("GET /**");
+        assertThat(Arrays.asList(
+                        names.of("GET", "/**", 404), names.of("ANY", "/orders", 200), names.of("GET", null, 401)))
+                .containsOnlyNulls();
+    }
+
+    @Test
+    void shouldNotBeReadyWhileAnIndicatorHangs() {
+        List<Runnable> checks = new ArrayList<>();
+        PolledReadiness readiness =
+                new PolledReadiness(Optional::empty, checks::add, () -> TimeUnit.SECONDS.toNanos(seconds));
+        assertThat(readiness.problem()).isPresent();
+        checks.remove(0).run();
+        seconds += 1;
+        assertThat(readiness.problem()).isEmpty();
+        seconds += 11;
+        assertThat(readiness.problem().orElseThrow()).contains("has not answered");
+        assertThat(checks).hasSize(1);
+    }
 
     @Test
     void shouldServeUntilTheBalancerHasNoticedBothColours() {
@@ -129,7 +158,8 @@ class TrafficTest {
         ask("/orders", "application/json", Mono.never());
         seconds = 11;
 
-        assertThat(hooks.acceptsTraffic()).isTrue();
+        Await.until("the readiness group has answered", hooks::acceptsTraffic);
+        hooks.close();
         assertThat(hooks.overdueRequests()).isEqualTo(Map.of("GET /orders", 1));
     }
 
