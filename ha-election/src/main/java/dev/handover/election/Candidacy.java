@@ -80,6 +80,13 @@ final class Candidacy implements LeadershipSource {
         return release.release(reason, next);
     }
 
+    void setEligible(boolean eligible) {
+        if (state.eligible != eligible) {
+            state.eligible = eligible;
+            state.loop.execute(this::read);
+        }
+    }
+
     CompletableFuture<Void> pause(Pause pause) {
         return release.pause(pause);
     }
@@ -192,6 +199,9 @@ final class Candidacy implements LeadershipSource {
         if (!bid.considerIfVacant(seen)) {
             release.obeyPause(seen);
         }
+        if (!state.eligible) {
+            release.withdraw(zooKeeper, seen);
+        }
         bid.watch(state.settings.liveness() == null || leader == null || ours ? null : leader);
         expectations.observe(seen);
         state.listeners.notifyOfChanges();
@@ -233,7 +243,7 @@ final class Candidacy implements LeadershipSource {
 
     private void enter(ZooKeeper zooKeeper, View seen) {
         String name = state.candidateName(seen.session());
-        if (state.settings.observes()) {
+        if (state.settings.observes() || !state.eligible) {
             return; // an observer never enters, and so never applies for the leadership
         }
         if (seen.hasEntered(name) || entering || state.closed || state.hasLeft()) {

@@ -30,6 +30,8 @@ final class CandidacyState {
     final LeadershipClaim claim = new LeadershipClaim();
     volatile @Nullable View view;
     volatile boolean closed;
+    /** Whether the application lets this process lead. Any thread writes it. */
+    volatile boolean eligible = true;
     /** What this candidate waits for while there is no leader. */
     volatile String step = "";
 

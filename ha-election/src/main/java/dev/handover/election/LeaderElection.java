@@ -117,6 +117,7 @@ public final class LeaderElection implements Pausable, AutoCloseable {
         if (listener != null) {
             candidacy.listen(listener);
         }
+        candidacy.setEligible(builder.eligible);
         candidacy.start();
         session = new SessionMonitor(client, candidacy::found);
         session.start();
@@ -232,6 +233,15 @@ public final class LeaderElection implements Pausable, AutoCloseable {
             runner.close();
             tasks.remove(runner);
         };
+    }
+
+    /**
+     * Sets whether this process may lead. If it may not, it releases the leadership when its tasks have returned, even
+     * without a successor, and is no candidate until it may again. With blue-green, Spring sets this for each bean.
+     * Otherwise use {@code blueGreen.onStatus(status -> election.setEligible(status.isLive()))}.
+     */
+    public void setEligible(boolean eligible) {
+        candidacy.setEligible(eligible);
     }
 
     /** Gives the leadership to any other candidate, after the task has returned. Completes when another one leads. */
@@ -357,6 +367,7 @@ public final class LeaderElection implements Pausable, AutoCloseable {
         private String name = "";
         private int priority;
         private boolean observes;
+        private boolean eligible = true;
         private String zone = "";
         private @Nullable LongSupplier epochFloor;
         private Duration turn = CandidateOrder.TURN;
@@ -413,6 +424,12 @@ public final class LeaderElection implements Pausable, AutoCloseable {
          */
         public Builder observer(boolean value) {
             observes = value;
+            return this;
+        }
+
+        /** Sets whether this process may lead until {@link LeaderElection#setEligible} is called; default true. */
+        public Builder eligible(boolean value) {
+            eligible = value;
             return this;
         }
 

@@ -94,6 +94,7 @@ final class LeadershipBid {
         return !applying
                 && !state.releasing
                 && !state.closed
+                && state.eligible
                 && seen.hasEntered(state.candidateName(seen.session())) // else it applies after it has entered
                 && state.abstainsUntilNanos - System.nanoTime() <= 0
                 && !isPaused(seen);

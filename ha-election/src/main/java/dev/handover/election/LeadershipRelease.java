@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Releases a candidate's leadership: on request, during a pause, and when the candidate leaves the election. */
 final class LeadershipRelease {
     private static final String PAUSING = "obeying a pause";
+    private static final String WITHDRAWING = "withdrawing from the election";
 
     private final CandidacyState state;
     private final ElectionClient client;
@@ -93,6 +94,33 @@ final class LeadershipRelease {
     }
 
     // ---- on the election's thread
+
+    /** Releases the leadership, and after that the candidacy, so that no other candidate waits for this one. */
+    void withdraw(ZooKeeper zooKeeper, View seen) {
+        if (state.releasing) {
+            return;
+        }
+        String reason = "'" + state.settings.name() + "' is not eligible, for example because its colour is not live";
+        state.step = reason;
+        Tenure held = state.claim.tenure();
+        if (held != null) {
+            CompletableFuture<Void> released = new CompletableFuture<>();
+            released.whenComplete((done, failure) -> {
+                if (failure == null) {
+                    state.problems.resolved(WITHDRAWING);
+                } else {
+                    state.problems.warn(WITHDRAWING, "cannot give the leadership away yet: " + failure.getMessage());
+                }
+            });
+            release(held, reason, null, released, "", after -> true);
+        } else if (!seen.isLedBy(state.instance) && seen.hasEntered(state.candidateName(seen.session()))) {
+            // The version fails if a bid of this candidate has won since the read.
+            client.write(
+                    zooKeeper,
+                    List.of(Op.check(state.path, seen.changeVersion()), Op.delete(state.candidateNode(zooKeeper), -1)),
+                    client::retry);
+        }
+    }
 
     /** Releases the leadership if there is a pause. */
     void obeyPause(View seen) {

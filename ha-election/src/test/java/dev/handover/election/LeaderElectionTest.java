@@ -90,6 +90,29 @@ class LeaderElectionTest {
     }
 
     @Test
+    void shouldLeadOnlyWhileItIsEligible() throws Exception {
+        LeaderElection green = ensemble.start(LeaderElection.builder(ensemble.client(), "/jobs/billing")
+                .candidate("green")
+                .priority(9)
+                .eligible(false));
+        LeaderElection blue = candidate("blue");
+        Leadership.Leading first = awaitLeading(blue);
+        awaitFollowing(green, "blue");
+
+        blue.setEligible(false);
+        awaitCandidates(blue, 0);
+        assertThat(first.isValid()).isFalse();
+        Await.until("it says why", () -> blue.vacancy().orElse("").contains("'blue' is not eligible"));
+
+        for (int round = 0; round < 6; round++) {
+            green.setEligible(round % 2 == 0);
+            blue.setEligible(round % 2 == 1);
+            awaitLeading(round % 2 == 0 ? green : blue);
+            assertThat((round % 2 == 0 ? blue : green).isLeader()).isFalse();
+        }
+    }
+
+    @Test
     void shouldPreferPriorityThenTheLastLeadersZone() throws Exception {
         LeaderElection a = inTurn("a", "north", 0);
         awaitLeading(a);

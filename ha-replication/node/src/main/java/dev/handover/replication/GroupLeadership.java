@@ -125,6 +125,15 @@ public final class GroupLeadership implements LeadershipSource, Environment.Hold
     }
 
     /**
+     * Internal: returns whether blue-green keeps the group's work from this node. No release promises this method.
+     *
+     * @hidden
+     */
+    public boolean isHeldBack() {
+        return resolved().work.whyHeldBack() != null;
+    }
+
+    /**
      * Internal: returns the log of the group. No release promises this method.
      *
      * @hidden

@@ -163,9 +163,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
             hosted.runIn(runtime.environment());
         }
         Replica replica = runtime.membership().join(group, stateMachine);
-        if (stateMachine.unwrap() instanceof NoStateMachine) {
-            replica.shutdown().leaderWork().holdBackWhile(() -> colours.whyJobWaits(group));
-        }
+        replica.shutdown().leaderWork().holdBackWhile(() -> colours.whyJobWaits(group));
         LocalLog log = new LocalLog(runtime, replica, stateMachine);
         replica.appliedState().outbox().connect(new OutboxLink(replica, log.leadership()));
         logs.values().removeIf(LocalLog::hasEnded);

@@ -269,6 +269,12 @@ public final class JobLeadership {
         };
     }
 
+    /** Completes when the present calls have ended, or with false after this time. */
+    public CompletableFuture<Boolean> whenIdle(Duration limit) {
+        return within(
+                limit, awaited(Thread.currentThread()).stream().map(Call::ended).toList());
+    }
+
     /** Returns whether a stop is in progress. */
     public boolean isSuspended() {
         return (phase.get() & 1) != 0;

@@ -7,6 +7,7 @@ import dev.handover.ReplicaClosedException;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.internal.BuildIdentity;
 import dev.handover.internal.Environment;
+import dev.handover.leadership.LeaderTask;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
@@ -83,6 +84,7 @@ public final class BlueGreen implements AutoCloseable {
 
     private final Instance instance;
     private final HookThread hooks;
+    private final LiveTasks liveTasks;
     private final ReportBoard board;
     private final Conductor conductor;
     private final Participant participant;
@@ -107,6 +109,7 @@ public final class BlueGreen implements AutoCloseable {
 
     private BlueGreen(Instance instance, Builder settings) {
         this.instance = instance;
+        liveTasks = new LiveTasks(instance, this::status, this::onStatus);
         hooks = new HookThread(
                 instance.environment(),
                 instance.node().id().toString(),
@@ -298,6 +301,17 @@ public final class BlueGreen implements AutoCloseable {
         return () -> plans.remove(own);
     }
 
+    /**
+     * Runs a task, such as a poller, on a thread of its own while this instance is live, whether or not it leads.
+     * The task is interrupted when another colour becomes live, and begins again when this one does. If it throws, it
+     * restarts after a pause. Its argument has the generation as its epoch, and is valid while the task may run.
+     *
+     * @return ends the task and waits for it for up to ten seconds, as {@link #close} does
+     */
+    public Registration whileLive(LeaderTask task) {
+        return liveTasks.run(task);
+    }
+
     /** Calls the listener with the status now and after every change, on the node's event thread. */
     public Registration onStatus(Consumer<SwitchStatus> listener) {
         listeners.add(listener);
@@ -464,6 +478,7 @@ public final class BlueGreen implements AutoCloseable {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
+        liveTasks.close();
         instance.loop().execute(() -> {
             watches.forEach(Registration::close);
             board.close();

@@ -19,6 +19,7 @@ public final class ColourClaims {
             Comparator.comparing((Claim claim) -> !claim.namesNone).thenComparing(claim -> claim.service);
 
     private final List<Claim> claims = new CopyOnWriteArrayList<>();
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     /** The part of one service, until it is closed. */
     public final class Claim implements Registration {
@@ -46,8 +47,12 @@ public final class ColourClaims {
          * @param whyNothingIsLive empty if the live colour has an instance
          */
         public void publish(@Nullable String whyJobsWait, String whyNothingIsLive) {
+            boolean changes = (jobsWait == null) != (whyJobsWait == null);
             jobsWait = whyJobsWait;
             outage = whyNothingIsLive;
+            if (changes) {
+                listeners.forEach(Runnable::run);
+            }
         }
 
         /** Publishes whether another version than the wanted one serves. */
@@ -88,10 +93,21 @@ public final class ColourClaims {
         return first;
     }
 
-    /** Returns why this node does not run the job of an election, even if it leads; null if it does. */
-    public @Nullable String whyJobWaits(GroupId election) {
-        Claim owner = ownerOf(election);
+    /** Returns why this node does not do the leader's work of a group, even if it leads; null if it does. */
+    public @Nullable String whyJobWaits(GroupId group) {
+        Claim owner = ownerOf(group);
         return owner == null ? null : owner.jobsWait;
+    }
+
+    /** Returns whether this node does work that belongs to no group. */
+    public boolean runsJobs() {
+        return claims.stream().min(ORDER).map(claim -> claim.jobsWait == null).orElse(true);
+    }
+
+    /** Calls the listener when a service begins or ceases to hold jobs back. It must not block. */
+    public Registration onChange(Runnable listener) {
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
     }
 
     /** Returns whether the group only shows which instances a service has. */

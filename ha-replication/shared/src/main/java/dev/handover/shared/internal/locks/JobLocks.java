@@ -76,17 +76,18 @@ public final class JobLocks {
     /**
      * Locks a job, without waiting for another run.
      *
-     * @return null if the job is locked, or this site follows another one, which runs the jobs
+     * @return null if the job is locked, or another site or colour runs the jobs
      * @throws HandoverException if the group does not answer or is full; the job must not run
      */
     public @Nullable Run tryLock(String job, Duration atMost, Duration atLeast) {
-        if (followsOtherSite()) {
+        if (followsOtherSite() || log.leadership().isHeldBack()) {
             return null;
         }
         SharedMap<String, String> entries = shared.map(MAP_PREFIX + job);
         Run run = new Run(job, entries);
         try {
-            return isFree(entries) && run.acquire(atMost, atLeast) ? run : null;
+            // The first read may join the group, whose colour is known only then.
+            return isFree(entries) && !log.leadership().isHeldBack() && run.acquire(atMost, atLeast) ? run : null;
         } catch (HandoverException e) {
             if (followsOtherSite()) { // it was not known before this instance was in sync
                 return null;
