@@ -158,6 +158,27 @@
       <artifactId>spring-integration-core</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- the next four: listener containers that follow the colour or the leader -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-jms</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.jms</groupId>
+      <artifactId>jakarta.jms-api</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.kafka</groupId>
+      <artifactId>spring-kafka</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.amqp</groupId>
+      <artifactId>spring-rabbit</artifactId>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-test</artifactId>
@@ -179,7 +200,7 @@
           <configuration>
             <!-- All internal packages except properties: Javadoc 17 crashes if an annotation names a record with nested
                  types that it does not document. -->
-            <excludePackageNames>*.internal:*.actuator:*.connection:*.lifecycle:*.methods:*.observation:*.scheduling:*.internal.session:*.web</excludePackageNames>
+            <excludePackageNames>*.internal:*.actuator:*.connection:*.consumers:*.lifecycle:*.methods:*.observation:*.scheduling:*.internal.session:*.web</excludePackageNames>
           </configuration>
         </plugin>
       </plugins>

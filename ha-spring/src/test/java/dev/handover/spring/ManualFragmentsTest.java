@@ -52,6 +52,7 @@ class ManualFragmentsTest {
             new Reader("NightlyJobPageIT", "guides/jobs.md", "@Component\nclass Billing {\n    private final Bills"),
             new Reader("PartitionJobsTest", "guides/partitions.md", "@Component\nclass Shipping"),
             new Reader("ReadmeStepsIT", "../README.md", "@RestController\nclass Stock"),
+            new Reader("ColouredWorkTest", "guides/consumers.md", "@Configuration\nclass Polling"),
             new Reader("ReleasePipelineTest", "guides/blue-green-setup.md", "import "),
             new Reader("OutboxPageIT", "guides/outbox.md", "import "),
             new Reader("SharedStatePageIT", "guides/rate-limits.md", "import "),

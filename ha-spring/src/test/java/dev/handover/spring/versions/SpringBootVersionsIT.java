@@ -79,6 +79,10 @@ class SpringBootVersionsIT {
         String both = build.dependencies(STARTER, "spring-boot-starter-actuator");
         String rest = build.dependencies(
                 "ha-spring",
+                "org.springframework:spring-jms",
+                "jakarta.jms:jakarta.jms-api",
+                "org.springframework.kafka:spring-kafka",
+                "org.springframework.amqp:spring-rabbit",
                 "org.springframework.security:spring-security-web",
                 "io.micrometer:micrometer-registry-prometheus");
         build.add("job", TOO_OLD, job);

@@ -3,6 +3,9 @@ package dev.handover.spring;
 import dev.handover.spring.internal.actuator.Boot3HealthBeans;
 import dev.handover.spring.internal.actuator.Boot4Health;
 import dev.handover.spring.internal.actuator.ElectionHealth;
+import dev.handover.spring.internal.consumers.Consumers;
+import dev.handover.spring.internal.consumers.RegistryAdvice;
+import dev.handover.spring.internal.lifecycle.InstanceColour;
 import dev.handover.spring.internal.lifecycle.NodeElections;
 import dev.handover.spring.internal.methods.AnnotationAdvice;
 import dev.handover.spring.internal.methods.FencedInterceptor;
@@ -68,10 +71,11 @@ public final class HandoverMethodsAutoConfiguration {
     static AnnotationAdvice handoverLeaderOnlyAdvice(
             ObjectProvider<LeadershipSources> sources,
             ObjectProvider<JobMethods> methods,
-            ObjectProvider<LeaderOnlyInterceptor.Counts> counts) {
+            ObjectProvider<LeaderOnlyInterceptor.Counts> counts,
+            ObjectProvider<InstanceColour> colour) {
         return AnnotationAdvice.outside(
                 LeaderOnly.class,
-                new LeaderOnlyInterceptor(once(sources), once(methods), once(counts)),
+                new LeaderOnlyInterceptor(once(sources), once(methods), once(counts), once(colour)),
                 Ordered.LOWEST_PRECEDENCE);
     }
 
@@ -94,6 +98,23 @@ public final class HandoverMethodsAutoConfiguration {
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static JobMethods handoverJobMethods() {
         return new JobMethods();
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static InstanceColour handoverInstanceColour(ListableBeanFactory beans) {
+        return new InstanceColour(beans);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static RegistryAdvice handoverRegistryAdvice(ObjectProvider<Consumers> consumers) {
+        return new RegistryAdvice(once(consumers));
+    }
+
+    @Bean(Consumers.BEAN)
+    Consumers handoverConsumers(ConfigurableListableBeanFactory beans, Environment environment, InstanceColour colour) {
+        return new Consumers(beans, environment, colour);
     }
 
     @Bean

@@ -52,6 +52,10 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>The failure is a {@link dev.handover.NotLeaderException} that names the leader. The meter
  * {@code handover.leader.only} counts the calls that ran and those that did not.
  *
+ * <p><b>Messages and requests</b> are never skipped. The container of a Kafka, RabbitMQ or JMS listener runs only on
+ * the leader, and finishes its message when the leadership ends. HTTP handlers, other kinds of message listeners,
+ * and {@code void} methods that one of these containers reaches indirectly throw on other instances.
+ *
  * <p><b>Schedules</b> belong to the cluster. A new leader continues the period, repeats no tick, and begins the latest
  * tick of the last two minutes if no other leader has. {@link CatchUp} makes up for older ticks and for failed runs.
  *

@@ -6,12 +6,15 @@ import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupStatus;
+import dev.handover.replication.HaNode;
+import dev.handover.replication.internal.NodeColours;
 import dev.handover.spring.internal.lifecycle.HandoverLifecycle;
 import dev.handover.spring.internal.lifecycle.ManagedLog;
 import dev.handover.spring.internal.lifecycle.NodeElections;
 import dev.handover.spring.internal.properties.ZooKeeperTypes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.springframework.beans.factory.DisposableBean;
@@ -35,8 +38,7 @@ final class LeadershipPublisher implements ApplicationListener<HandoverLifecycle
     public synchronized void onApplicationEvent(HandoverLifecycle.Joined event) {
         if (registrations.isEmpty()) { // the event is published again after a stop and start
             for (ManagedLog log : logs.get()) {
-                Changes changes = new Changes(log, log.group().value());
-                registrations.add(log.onStatus(status -> changes.now(epoch(status))));
+                watch(log);
             }
             context.getBeansOfType(ZooKeeperTypes.ELECTION).forEach((name, election) -> {
                 listen(election, name);
@@ -46,6 +48,24 @@ final class LeadershipPublisher implements ApplicationListener<HandoverLifecycle
                 }
             });
         }
+    }
+
+    /** A leader whose colour is not live does not lead for the application. */
+    private void watch(ManagedLog log) {
+        Changes changes = new Changes(log, log.group().value());
+        AtomicLong led = new AtomicLong();
+        Runnable publish = () -> {
+            synchronized (changes) {
+                changes.now(led.get() == 0 || log.leadership().isHeldBack() ? 0 : led.get());
+            }
+        };
+        context.getBeanProvider(HaNode.class)
+                .ifUnique(node -> registrations.add(
+                        NodeColours.of(node).onChange(() -> node.events().execute(publish))));
+        registrations.add(log.onStatus(status -> {
+            led.set(epoch(status));
+            publish.run();
+        }));
     }
 
     private void listen(LeadershipSource election, String name) {

@@ -8,7 +8,9 @@ import dev.handover.spring.internal.connection.NamedBundle;
 import dev.handover.spring.internal.connection.TransportTls;
 import dev.handover.spring.internal.connection.ZooKeeperConnector;
 import dev.handover.spring.internal.lifecycle.EmbeddedSettings;
+import dev.handover.spring.internal.lifecycle.InstanceColour;
 import dev.handover.spring.internal.lifecycle.NodeElections;
+import dev.handover.spring.internal.lifecycle.RunningJobs;
 import dev.handover.spring.internal.properties.ConditionalOnSetting;
 import dev.handover.spring.internal.properties.HandoverProperties;
 import dev.handover.spring.internal.properties.PropertyNames;
@@ -86,6 +88,12 @@ final class ZooKeeperBeans {
     }
 
     @Bean
+    static ElectionColours handoverElectionColours(
+            ObjectProvider<InstanceColour> colour, ObjectProvider<RunningJobs> jobs) {
+        return new ElectionColours(colour, jobs);
+    }
+
+    @Bean
     @Lazy // created when the application is ready
     @ConditionalOnSetting("handover.election.path")
     @ConditionalOnMissingBean
@@ -93,6 +101,7 @@ final class ZooKeeperBeans {
             HandoverProperties properties,
             EmbeddedSettings embeddedSettings,
             NodeElections elections,
+            ObjectProvider<InstanceColour> colour,
             ObjectProvider<ZooKeeperConnectionDetails> details,
             ObjectProvider<EmbeddedZooKeeper> embedded,
             ObjectProvider<LocalZooKeeper> local,
@@ -107,7 +116,7 @@ final class ZooKeeperBeans {
                 "handover.election.path",
                 () -> LeaderElection.builder(source.connectString(), String.valueOf(settings.path())));
         boolean observes = properties.archive().rehearse() || elections.declinesInZooKeeper(); // would run no job
-        builder.observer(observes);
+        builder.observer(observes).eligible(colour.stream().noneMatch(InstanceColour::isUsed));
         InetSocketAddress address = observes ? null : embeddedSettings.fastTakeOverAddress();
         if (address != null) {
             String bundle = properties.ssl().bundle();

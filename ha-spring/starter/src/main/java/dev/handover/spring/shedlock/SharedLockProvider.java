@@ -26,7 +26,7 @@ import org.slf4j.Logger;
  *       would have expired, because ShedLock's keep-alive ends with the first exception.
  *   <li>The locks have a reserve, so they work while the shared state is full.
  *   <li>An unlock that fails is logged. The lock then ends when this instance tries the job again, or when it expires.
- *   <li>On a site that follows another one, all jobs count as locked.
+ *   <li>On a site that follows another one, and on a colour that is not live, all jobs count as locked.
  * </ul>
  *
  * <p>These locks are unrelated to those of {@link SharedState#lock} with the same names. Any thread may use a provider.

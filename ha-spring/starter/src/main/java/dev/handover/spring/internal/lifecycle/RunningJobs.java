@@ -2,6 +2,7 @@ package dev.handover.spring.internal.lifecycle;
 
 import dev.handover.GroupId;
 import dev.handover.jobs.internal.JobLeadership;
+import dev.handover.leadership.LeadershipSource;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupLeadership;
 import java.time.Duration;
@@ -71,6 +72,14 @@ public final class RunningJobs {
             }
         }
         return new Ends(ofGroups, CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)));
+    }
+
+    /** Completes when the present calls under that leadership have ended, or after this time. A stop waits itself. */
+    public synchronized CompletableFuture<Void> whenIdle(LeadershipSource source, Duration limit) {
+        return CompletableFuture.allOf(all.stream()
+                .filter(leadership -> !suspended && leadership.source().equals(source))
+                .map(leadership -> leadership.whenIdle(limit))
+                .toArray(CompletableFuture[]::new));
     }
 
     synchronized void resume() {

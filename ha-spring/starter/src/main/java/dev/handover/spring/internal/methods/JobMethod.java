@@ -26,6 +26,7 @@ public final class JobMethod {
     private final LeaderOnly rule;
     private final boolean isScheduled;
     private final boolean isAsync;
+    private final Caller caller;
     private final Map<String, Job> jobs = new ConcurrentHashMap<>();
     /** The calls of the scheduler that are on their way to the thread of an {@code @Async} method. */
     private final Queue<ScheduledCall> offered = new LinkedBlockingQueue<>(MOST_OFFERS);
@@ -33,6 +34,7 @@ public final class JobMethod {
     JobMethod(Method method, Class<?> type, String label) {
         this.method = method;
         this.label = label;
+        caller = Caller.of(method);
         rule = Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class));
         isScheduled = !schedules(method).isEmpty();
         isAsync = AnnotatedElementUtils.hasAnnotation(method, Async.class)
@@ -58,6 +60,10 @@ public final class JobMethod {
 
     public LeaderOnly rule() {
         return rule;
+    }
+
+    Caller caller() {
+        return caller;
     }
 
     boolean isScheduled() {

@@ -37,6 +37,7 @@ public final class JobMethods {
     private final Map<Key, JobMethod> scheduled = new ConcurrentHashMap<>();
     private final Map<Key, JobMethod> others = new ConcurrentHashMap<>();
     private final Set<Job> shown = new CopyOnWriteArraySet<>();
+    private final Set<ListenerTerm> terms = new CopyOnWriteArraySet<>();
 
     /** Returns the method of a bean that the scheduler calls. Two beans of one class are two jobs. */
     public synchronized JobMethod schedule(Object bean, String beanName, Method method) {
@@ -69,6 +70,22 @@ public final class JobMethods {
     private static Object target(Object bean) {
         Object inner = AopProxyUtils.getSingletonTarget(bean);
         return inner == null ? bean : target(inner);
+    }
+
+    /** Lets the methods of a listener run in this term until the registration is closed. */
+    public Registration open(ListenerTerm term) {
+        terms.add(term);
+        return () -> terms.remove(term);
+    }
+
+    @Nullable
+    ListenerTerm termOf(Method method) {
+        for (ListenerTerm term : terms) {
+            if (term.methods().contains(method)) {
+                return term;
+            }
+        }
+        return null;
     }
 
     /** Shows a job to operators until the registration is closed. */

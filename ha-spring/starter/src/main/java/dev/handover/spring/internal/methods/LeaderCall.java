@@ -9,6 +9,7 @@ import dev.handover.jobs.internal.Tick;
 import dev.handover.leadership.Leadership;
 import dev.handover.logging.Loggers;
 import dev.handover.spring.LeaderOnly;
+import dev.handover.spring.internal.lifecycle.InstanceColour;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
@@ -39,6 +40,8 @@ final class LeaderCall {
     private final LeadershipSources.Named leadership;
     private final Job job;
     private final LeaderOnlyInterceptor.Counts counts;
+    private final InstanceColour colour;
+    private final boolean handlesMessage = MessageScope.isOpen();
     private final @Nullable LeaderCall outer = CURRENT.get();
     private final Interruption interruption = new Interruption();
     private volatile boolean wasAskedToEnd;
@@ -49,12 +52,14 @@ final class LeaderCall {
             JobMethod target,
             @Nullable ScheduledCall scheduled,
             LeadershipSources.Named leadership,
-            LeaderOnlyInterceptor.Counts counts) {
+            LeaderOnlyInterceptor.Counts counts,
+            InstanceColour colour) {
         this.invocation = invocation;
         this.target = target;
         this.scheduled = scheduled;
         this.leadership = leadership;
         this.counts = counts;
+        this.colour = colour;
         method = target.method();
         job = target.job(leadership);
     }
@@ -98,9 +103,17 @@ final class LeaderCall {
         return scheduled != null && scheduled.run() != null;
     }
 
+    /** Returns whether a normal return would acknowledge a message or a request. */
+    boolean mustAnswer() {
+        return target.caller() != Caller.APPLICATION;
+    }
+
     boolean refuses() {
         // A job must not go on as if a call had run that the stop has refused.
-        return target.rule().refuse() || (outer != null && leadership.jobs().isSuspended());
+        return target.rule().refuse()
+                || mustAnswer()
+                || handlesMessage
+                || (outer != null && leadership.jobs().isSuspended());
     }
 
     /** Returns whether a publisher completes without an element if the method does not run. */
@@ -158,7 +171,18 @@ final class LeaderCall {
         if (tick != null && hasReturned && !isInterrupted() && !wasAskedToEnd) {
             tick.complete();
         }
-        run.end(hasReturned && !isInterrupted());
+        finish(run, hasReturned && !isInterrupted());
+    }
+
+    /** Ends a run, and reports it to the switch. A run that the leadership has cut short proves nothing. */
+    void finish(Job.Run run, boolean succeeded) {
+        boolean isCutShort = isInterrupted()
+                || wasAskedToEnd
+                || (!succeeded && !run.leading().equals(leadership.source().current()));
+        run.end(succeeded);
+        if (!isCutShort && target.caller() != Caller.HTTP) { // a request is recorded by its route
+            colour.recordRun(label(), !succeeded);
+        }
     }
 
     private boolean isValid(Leadership.Leading leading) {
@@ -283,6 +307,7 @@ final class LeaderCall {
         AtomicBoolean told = new AtomicBoolean();
         Runnable tell = () -> {
             if (told.compareAndSet(false, true)) {
+                wasAskedToEnd = true;
                 callback.accept(ended(leading));
             }
         };
@@ -316,7 +341,7 @@ final class LeaderCall {
             work.cancel(true);
         });
         Futures.completable(work).whenComplete((value, failure) -> {
-            run.end(failure == null);
+            finish(run, failure == null);
             watched.close();
             reportRefusal(leading, failure);
             if (failure == null) {

@@ -4,6 +4,7 @@ import dev.handover.NotLeaderException;
 import dev.handover.jobs.internal.Job;
 import dev.handover.logging.Loggers;
 import dev.handover.spring.LeaderOnly;
+import dev.handover.spring.internal.lifecycle.InstanceColour;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.util.Objects;
@@ -32,12 +33,17 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
     private final Supplier<LeadershipSources> sources;
     private final Supplier<JobMethods> methods;
     private final Supplier<Counts> counts;
+    private final Supplier<InstanceColour> colour;
 
     public LeaderOnlyInterceptor(
-            Supplier<LeadershipSources> sources, Supplier<JobMethods> methods, Supplier<Counts> counts) {
+            Supplier<LeadershipSources> sources,
+            Supplier<JobMethods> methods,
+            Supplier<Counts> counts,
+            Supplier<InstanceColour> colour) {
         this.sources = sources;
         this.methods = methods;
         this.counts = counts;
+        this.colour = colour;
     }
 
     @Override
@@ -48,6 +54,11 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
         }
         if (sources.get().runsEverywhere()) {
             return LeaderCall.proceed(invocation, method, LeadershipSources.EVERYWHERE);
+        }
+        ListenerTerm term = termOf(invocation, method);
+        if (term != null) {
+            counts.get().count(term.leadership().name(), JobMethod.label(method), true);
+            return term.proceed(invocation, method);
         }
         if (ReturnKind.of(method) == ReturnKind.PUBLISHER) {
             return ReactiveMethods.leading(method, () -> call(invocation, method));
@@ -61,18 +72,36 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
         }
     }
 
+    /** Returns the term whose message this call handles; null for any other call. */
+    private @Nullable ListenerTerm termOf(MethodInvocation invocation, Method method) {
+        ListenerTerm outer = ListenerTerm.current();
+        ListenerTerm term = outer != null ? outer : methods.get().termOf(method);
+        if (term == null) {
+            return null;
+        }
+        JobMethod job = methods.get().of(Objects.requireNonNullElse(invocation.getThis(), this), method);
+        boolean belongs = !job.isScheduled()
+                && !job.rule().perPartition()
+                && sources.get()
+                        .get(job.rule().value())
+                        .source()
+                        .equals(term.leadership().source());
+        return belongs ? term : null;
+    }
+
     private LeaderCall call(MethodInvocation invocation, Method method) {
         JobMethod job = methods.get().of(Objects.requireNonNullElse(invocation.getThis(), this), method);
         if (job.rule().perPartition() && invocation.getArguments()[0] instanceof Integer number) {
             LeadershipSources.Named partition =
                     sources.get().ofPartition(job.rule().value(), number);
-            return new LeaderCall(invocation, job, job.arrived(partition::equals), partition, counts.get());
+            return new LeaderCall(
+                    invocation, job, job.arrived(partition::equals), partition, counts.get(), colour.get());
         }
         ScheduledCall scheduled = job.arrived(any -> true);
         LeadershipSources.Named leadership = scheduled != null
                 ? scheduled.leadership()
                 : sources.get().get(job.rule().value());
-        return new LeaderCall(invocation, job, scheduled, leadership, counts.get());
+        return new LeaderCall(invocation, job, scheduled, leadership, counts.get(), colour.get());
     }
 
     private static @Nullable Object carryOut(LeaderCall call, Job.Run run) throws Throwable {
@@ -105,7 +134,7 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
             LOG.debug("skipped: {}", failure.getMessage());
             return nothing(type);
         }
-        if (type == Optional.class) {
+        if (type == Optional.class && !call.mustAnswer()) {
             return Optional.empty();
         }
         if (ReturnKind.of(call.method()) == ReturnKind.STAGE) {

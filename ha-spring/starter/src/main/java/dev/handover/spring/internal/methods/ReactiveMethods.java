@@ -57,7 +57,8 @@ final class ReactiveMethods {
                         publisher(call.method(), () -> call.proceed(leading))
                                 .doOnError(failure -> call.reportRefusal(leading, failure)),
                         failed -> call.whenEnded(leading, failed))
-                .doOnComplete(() -> run.end(true));
+                .doOnError(failure -> call.finish(run, false))
+                .doOnComplete(() -> call.finish(run, true));
     }
 
     /**

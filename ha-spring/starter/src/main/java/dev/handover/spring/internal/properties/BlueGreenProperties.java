@@ -28,6 +28,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     never.
  * @param balancerDelay Longest time that the load balancer needs to notice a change of health/traffic. An instance
  *     reports UP for that long after its colour was live.
+ * @param exemptListeners Message listeners that every instance needs, such as broadcasts. Each is named by its id, or
+ *     else as Class.method. Default: none.
  */
 public record BlueGreenProperties(
         @Nullable String colour,
@@ -43,7 +45,8 @@ public record BlueGreenProperties(
         @DefaultValue("1h") Duration approvalTimeout,
         @DefaultValue("true") boolean takeOver,
         @Nullable Integer autoSwitchInstances,
-        @DefaultValue("10s") Duration balancerDelay) {
+        @DefaultValue("10s") Duration balancerDelay,
+        @Nullable List<String> exemptListeners) {
     public static final String PREFIX = "handover.blue-green.";
 
     public BlueGreenProperties {

@@ -10,6 +10,7 @@ import dev.handover.jobs.internal.JobTimer;
 import dev.handover.jobs.internal.RunRecord;
 import dev.handover.jobs.internal.Schedule;
 import dev.handover.jobs.internal.ScheduledRuns;
+import dev.handover.spring.internal.lifecycle.InstanceColour;
 import dev.handover.spring.internal.methods.CatchUpRule;
 import dev.handover.spring.internal.methods.JobMethod;
 import dev.handover.spring.internal.methods.JobMethods;
@@ -115,6 +116,7 @@ final class JobTask extends CompletableFuture<@Nullable Void> implements Schedul
             return () -> new ScheduledCall(definition.method, leadership, null, null, false).make(task.getRunnable());
         }
         Job job = definition.method.job(leadership);
+        beans.getBean(InstanceColour.class).declareJob(job.name());
         LeaderOnlyInterceptor.Counts counts = beans.getBean(LeaderOnlyInterceptor.Counts.class);
         DueRuns due = runs(job, schedule, leadership, counts);
         boolean reportsChanges = sources().reportChanges(leadership);

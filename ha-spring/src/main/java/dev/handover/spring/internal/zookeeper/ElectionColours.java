@@ -1,0 +1,63 @@
+package dev.handover.spring.internal.zookeeper;
+
+import dev.handover.Registration;
+import dev.handover.election.LeaderElection;
+import dev.handover.spring.internal.lifecycle.InstanceColour;
+import dev.handover.spring.internal.lifecycle.RunningJobs;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
+
+/** Lets each {@link LeaderElection} bean lead only on the colour that runs the jobs. */
+final class ElectionColours implements DestructionAwareBeanPostProcessor {
+    /** Below the election's default time-out for tasks. */
+    private static final Duration CALL_WAIT = Duration.ofSeconds(8);
+
+    private final ObjectProvider<InstanceColour> colours;
+    private final ObjectProvider<RunningJobs> jobs;
+    private final Map<Object, Registration> registrations = new ConcurrentHashMap<>();
+
+    ElectionColours(ObjectProvider<InstanceColour> colours, ObjectProvider<RunningJobs> jobs) {
+        this.colours = colours;
+        this.jobs = jobs;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof LeaderElection election) {
+            colours.stream().filter(InstanceColour::isUsed).forEach(colour -> {
+                election.setEligible(false);
+                jobs.ifAvailable(running -> awaitCallsBeforeRelease(election, running));
+                registrations.put(election, colour.onJobs(election::setEligible));
+            });
+        }
+        return bean;
+    }
+
+    /** An election waits only for its tasks, so one task stands for the {@code @LeaderOnly} calls. */
+    private static void awaitCallsBeforeRelease(LeaderElection election, RunningJobs running) {
+        election.runWhileLeading(leading -> {
+            try {
+                new CountDownLatch(1).await(); // until the interrupt
+            } finally {
+                running.whenIdle(election, CALL_WAIT).join();
+            }
+        });
+    }
+
+    @Override
+    public boolean requiresDestruction(Object bean) {
+        return bean instanceof LeaderElection;
+    }
+
+    @Override
+    public void postProcessBeforeDestruction(Object bean, String name) {
+        Registration registration = registrations.remove(bean);
+        if (registration != null) {
+            registration.close();
+        }
+    }
+}

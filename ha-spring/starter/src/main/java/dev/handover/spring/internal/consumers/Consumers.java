@@ -1,0 +1,205 @@
+package dev.handover.spring.internal.consumers;
+
+import dev.handover.logging.Loggers;
+import dev.handover.spring.internal.lifecycle.InstanceColour;
+import dev.handover.spring.internal.lifecycle.NodeElections;
+import dev.handover.spring.internal.methods.Caller;
+import dev.handover.spring.internal.methods.JobMethods;
+import dev.handover.spring.internal.methods.LeadershipSources;
+import dev.handover.spring.internal.methods.MethodProtection;
+import dev.handover.spring.internal.methods.Protection;
+import dev.handover.spring.internal.properties.BlueGreenProperties;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.NativeDetector;
+import org.springframework.core.env.Environment;
+
+/** Finds the application's listener containers, and gives a gate to each that follows a colour or a leadership. */
+public final class Consumers implements SmartInitializingSingleton, SmartLifecycle {
+    public static final String BEAN = "handoverConsumers";
+    static final String EXEMPT = BlueGreenProperties.PREFIX + "exempt-listeners";
+
+    private static final Logger LOG = Loggers.of(Consumers.class);
+
+    /** @param owner the registry, or the container if that is a bean */
+    private record Key(Object owner, String id) {}
+
+    private final ConfigurableListableBeanFactory beans;
+    private final InstanceColour colour;
+    private final Set<String> exempt;
+    private final Duration limit;
+    private final Map<Key, ContainerGate> gates = new ConcurrentHashMap<>();
+    private final List<Listener> exempted = new CopyOnWriteArrayList<>();
+    private volatile boolean running;
+    private boolean hasStarted;
+
+    public Consumers(ConfigurableListableBeanFactory beans, Environment environment, InstanceColour colour) {
+        this.beans = beans;
+        this.colour = colour;
+        Binder settings = Binder.get(environment);
+        exempt = settings.bind(EXEMPT, Bindable.setOf(String.class)).orElseGet(Set::of);
+        limit = settings.bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
+                .orElseGet(() -> Duration.ofSeconds(30));
+    }
+
+    /** Adds the containers that are beans. Only now is it known which of them a template uses for its replies. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        for (Broker broker : Brokers.PRESENT) {
+            for (String name : beans.getBeanNamesForType(broker.registryType(), false, false)) {
+                beans.registerDependentBean(name, BEAN); // so that the gates stop first
+            }
+            beans.getBeansOfType(broker.containerType(), false, false).forEach((name, container) -> {
+                if (add(broker, container, container, new Listener(name, List.of())) != null) {
+                    beans.registerDependentBean(name, BEAN);
+                }
+            });
+        }
+    }
+
+    /** @param startsNow whether the registry would have started the container at once */
+    void registered(Object registry, Object endpoint, boolean startsNow) {
+        Broker broker = Brokers.ofRegistry(registry.getClass()).orElseThrow();
+        Listener listener = broker.describe(endpoint);
+        SmartLifecycle container = broker.find(registry, listener.id());
+        boolean starts =
+                startsNow && (container.isAutoStartup() || (running && broker.startsEveryLateContainer(registry)));
+        ContainerGate gate = add(broker, registry, container, listener);
+        if (gate != null && running) {
+            gate.container().want(starts);
+            open(gate);
+        } else if (gate == null && starts) {
+            container.start();
+        }
+    }
+
+    /** Returns null if the container runs on every instance. */
+    private @Nullable ContainerGate add(Broker broker, Object owner, SmartLifecycle container, Listener described) {
+        Object receiver = broker.listenerOf(container);
+        if (receiver == null || (!colour.isUsed() && leaderOnlyMethods().isEmpty())) {
+            return null;
+        }
+        Listener listener = described.methods().isEmpty()
+                ? Listener.ofClass(described.id(), receiver, Caller::isCallback)
+                : described;
+        boolean isExempt = exempt.contains(listener.name());
+        if (isExempt) {
+            exempted.add(listener);
+        } else if (!NativeDetector.inNativeImage()) { // which cannot create proxies
+            broker.advise(container, new DeliveryAdvice(listener.name(), colour));
+        }
+        boolean followsColour = colour.isUsed() && !isExempt;
+        if (!followsColour && (listener.leadership() == null || sources().runsEverywhere())) {
+            return null;
+        }
+        ContainerGate gate = new ContainerGate(
+                listener, broker.control(container, limit), colour, followsColour, beans.getBean(JobMethods.class));
+        gates.put(new Key(owner, listener.id()), gate);
+        return gate;
+    }
+
+    /** Notes that a registry stops its containers, which has no effect on those that are held. */
+    void stoppedAll(Object registry) {
+        gates.forEach((key, gate) -> {
+            if (key.owner().equals(registry)) {
+                gate.container().want(false);
+            }
+        });
+    }
+
+    void remove(Object registry, String id) {
+        exempted.removeIf(listener -> listener.id().equals(id));
+        ContainerGate gate = gates.remove(new Key(registry, id));
+        if (gate != null) {
+            gate.stop();
+        }
+    }
+
+    private LeadershipSources sources() {
+        return beans.getBean(LeadershipSources.class);
+    }
+
+    private List<Protection.On> leaderOnlyMethods() {
+        return beans.getBeanProvider(MethodProtection.class).stream()
+                .flatMap(protection -> protection.methods().stream())
+                .filter(method -> method.kind() == Protection.LEADER_ONLY)
+                .distinct()
+                .toList();
+    }
+
+    @Override
+    public void start() {
+        running = true;
+        if (!hasStarted) {
+            hasStarted = true;
+            declineIdleLeaderships();
+            StartReport report = new StartReport(beans, List.copyOf(gates.values()));
+            report.warnOfUncontrolled(leaderOnlyMethods());
+            if (colour.isUsed()) {
+                report.nameWorkOfBothColours(exempt, exempted);
+            }
+        }
+        for (ContainerGate gate : gates.values()) {
+            if (gate.container().startsByItself()) {
+                gate.container().want(true);
+            }
+            open(gate);
+        }
+    }
+
+    private void open(ContainerGate gate) {
+        String name = gate.listener().leadership();
+        gate.start(name == null || sources().runsEverywhere() ? null : sources().get(name));
+    }
+
+    /** Prefers other leaders where this instance has only listeners that it does not start, as a web instance may. */
+    private void declineIdleLeaderships() {
+        Set<Method> idle = new HashSet<>();
+        gates.values().forEach(gate -> idle.addAll(gate.listener().methods()));
+        gates.values().stream()
+                .filter(gate -> gate.container().startsByItself())
+                .forEach(gate -> gate.listener().methods().forEach(idle::remove));
+        NodeElections elections = idle.isEmpty() ? null : NodeElections.in(beans);
+        if (elections != null) {
+            leaderOnlyMethods().stream()
+                    .collect(Collectors.groupingBy(Protection.On::name))
+                    .forEach((name, methods) -> {
+                        if (methods.stream().map(Protection.On::method).allMatch(idle::contains)) {
+                            elections.decline(name, true);
+                        }
+                    });
+        }
+    }
+
+    @Override
+    public void stop() {
+        running = false;
+        gates.values().forEach(ContainerGate::stop);
+        if (!Polling.until(limit, () -> gates.values().stream().allMatch(ContainerGate::hasEnded))) {
+            LOG.warn(
+                    "Not all listeners have stopped within {}; the stop goes on. Check the broker, or raise"
+                            + " spring.lifecycle.timeout-per-shutdown-phase",
+                    limit);
+            gates.values().forEach(ContainerGate::interrupt);
+        }
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+}

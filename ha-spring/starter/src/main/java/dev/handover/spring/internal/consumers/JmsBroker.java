@@ -1,0 +1,175 @@
+package dev.handover.spring.internal.consumers;
+
+import dev.handover.logging.Loggers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.jms.config.JmsListenerEndpoint;
+import org.springframework.jms.config.JmsListenerEndpointRegistry;
+import org.springframework.jms.config.MethodJmsListenerEndpoint;
+import org.springframework.jms.connection.CachingConnectionFactory;
+import org.springframework.jms.listener.AbstractMessageListenerContainer;
+import org.springframework.jms.listener.DefaultMessageListenerContainer;
+import org.springframework.jms.listener.SimpleMessageListenerContainer;
+
+/** Spring JMS. A hold shuts the container down, because a stopped one keeps the messages that it has prefetched. */
+final class JmsBroker implements Broker {
+    private static final Logger LOG = Loggers.of(JmsBroker.class);
+
+    @Override
+    public Class<?> registryType() {
+        return JmsListenerEndpointRegistry.class;
+    }
+
+    @Override
+    public Class<? extends SmartLifecycle> containerType() {
+        return AbstractMessageListenerContainer.class;
+    }
+
+    @Override
+    public Listener describe(Object endpoint) {
+        String id = ((JmsListenerEndpoint) endpoint).getId();
+        return endpoint instanceof MethodJmsListenerEndpoint one
+                ? Listener.ofMethod(id, one.getBean(), one.getMethod())
+                : new Listener(id, List.of());
+    }
+
+    @Override
+    public SmartLifecycle find(Object registry, String id) {
+        return Objects.requireNonNull(((JmsListenerEndpointRegistry) registry).getListenerContainer(id));
+    }
+
+    @Override
+    public @Nullable Object listenerOf(SmartLifecycle container) {
+        return container instanceof AbstractMessageListenerContainer usual ? usual.getMessageListener() : null;
+    }
+
+    @Override
+    public void advise(SmartLifecycle container, DeliveryAdvice advice) {
+        ((AbstractMessageListenerContainer) container)
+                .setupMessageListener(advice.around(Objects.requireNonNull(listenerOf(container))));
+    }
+
+    @Override
+    public Container control(SmartLifecycle container, Duration limit) {
+        AbstractMessageListenerContainer target = (AbstractMessageListenerContainer) container;
+        target.setAcceptMessagesWhileStopping(true); // without a transaction, a rejected message is lost
+        if (target.getConnectionFactory() instanceof CachingConnectionFactory cache && cache.isCacheConsumers()) {
+            LOG.warn(
+                    "The listener of {} uses a CachingConnectionFactory that keeps its consumers open. They hold"
+                            + " messages back while this instance is not live or does not lead. Set cacheConsumers to false",
+                    target.getDestinationName());
+        }
+        if (target instanceof DefaultMessageListenerContainer polled) {
+            return new Polled(polled, limit);
+        }
+        return target instanceof SimpleMessageListenerContainer pushed
+                ? new Pushed(pushed, limit)
+                : new Container(target, limit, target::setAutoStartup);
+    }
+
+    /**
+     * A container that is shut down has no threads. Its {@code start} and {@code stop} then only set a flag, which
+     * shows what the application wants.
+     */
+    private static final class Polled extends Container {
+        /** Lets former threads end before the flag is set, because they would otherwise schedule themselves again. */
+        private static final long SETTLING_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+        private final DefaultMessageListenerContainer target;
+        private final Duration limit;
+        private final int cacheLevel;
+        private long settledNanos = System.nanoTime();
+
+        Polled(DefaultMessageListenerContainer target, Duration limit) {
+            super(target, limit, target::setAutoStartup);
+            this.target = target;
+            this.limit = limit;
+            cacheLevel = target.getCacheLevel();
+            DirectFieldAccessor fields = new DirectFieldAccessor(target); // there is no public getter
+            if (fields.isReadableProperty("receiveTimeout")
+                    && fields.getPropertyValue("receiveTimeout") instanceof Long millis
+                    && (millis == 0 || millis > 1000)) {
+                target.setReceiveTimeout(1000); // a stop waits for the present receive
+            }
+        }
+
+        @Override
+        void hold() {
+            boolean hadThreads = target.getActiveConsumerCount() > 0 || isRunning();
+            super.hold();
+            target.setAcceptMessagesWhileStopping(awaitIdle(hadThreads && !isWanted() ? limit : Duration.ZERO));
+            try {
+                target.shutdown(); // interrupts listeners, unless messages are accepted
+            } finally {
+                target.setAcceptMessagesWhileStopping(true);
+            }
+            target.setCacheLevel(DefaultMessageListenerContainer.CACHE_NONE); // a start opens no connection
+            settledNanos = System.nanoTime() + (hadThreads ? SETTLING_NANOS : 0);
+        }
+
+        @Override
+        boolean stop() {
+            target.stop(); // its callback is never called if no thread is active
+            return awaitIdle(limit);
+        }
+
+        private boolean awaitIdle(Duration time) {
+            return Polling.until(time, () -> target.getActiveConsumerCount() == 0);
+        }
+
+        @Override
+        void keepHeld() {
+            boolean isIdle = target.getActiveConsumerCount() == 0;
+            if (target.isActive() || (isRunning() && !isIdle)) {
+                hold();
+            } else if (!isIdle) {
+                settledNanos = System.nanoTime() + SETTLING_NANOS;
+            } else if (isWanted() && System.nanoTime() - settledNanos >= 0) {
+                super.release();
+            }
+        }
+
+        @Override
+        void release() {
+            target.setCacheLevel(cacheLevel);
+            if (isRunning()) {
+                target.start(); // opens the connection
+            }
+            if (!target.isActive()) {
+                target.initialize();
+            }
+            super.release();
+        }
+
+        @Override
+        void end() {
+            super.end();
+            target.stop();
+        }
+    }
+
+    /** A container whose listener is called by the provider's threads. */
+    private static final class Pushed extends Container {
+        private final SimpleMessageListenerContainer target;
+
+        Pushed(SimpleMessageListenerContainer target, Duration limit) {
+            super(target, limit, target::setAutoStartup);
+            this.target = target;
+            target.setConnectLazily(true);
+        }
+
+        @Override
+        void hold() {
+            super.hold();
+            target.shutdown(); // closing a consumer waits for its listener
+            new DirectFieldAccessor(target).setPropertyValue("consumers", null); // otherwise a start creates none
+            target.initialize();
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package dev.handover.spring.internal.consumers;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.aopalliance.aop.Advice;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.kafka.annotation.KafkaHandler;
+import org.springframework.kafka.config.KafkaListenerEndpoint;
+import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
+import org.springframework.kafka.config.MethodKafkaListenerEndpoint;
+import org.springframework.kafka.config.MultiMethodKafkaListenerEndpoint;
+import org.springframework.kafka.core.KafkaOperations;
+import org.springframework.kafka.listener.AbstractMessageListenerContainer;
+import org.springframework.kafka.listener.ContainerProperties;
+import org.springframework.kafka.listener.MessageListenerContainer;
+
+/** Spring for Apache Kafka. */
+final class KafkaBroker implements Broker {
+    @Override
+    public Class<?> registryType() {
+        return KafkaListenerEndpointRegistry.class;
+    }
+
+    @Override
+    public Class<? extends SmartLifecycle> containerType() {
+        return MessageListenerContainer.class;
+    }
+
+    @Override
+    public Listener describe(Object endpoint) {
+        String id = String.valueOf(((KafkaListenerEndpoint) endpoint).getId());
+        if (endpoint instanceof MultiMethodKafkaListenerEndpoint<?, ?> several) {
+            return Listener.ofClass(
+                    id, several.getBean(), method -> AnnotatedElementUtils.hasAnnotation(method, KafkaHandler.class));
+        }
+        return endpoint instanceof MethodKafkaListenerEndpoint<?, ?> one
+                ? Listener.ofMethod(id, one.getBean(), one.getMethod())
+                : new Listener(id, List.of());
+    }
+
+    @Override
+    public SmartLifecycle find(Object registry, String id) {
+        return Objects.requireNonNull(((KafkaListenerEndpointRegistry) registry).getListenerContainer(id));
+    }
+
+    @Override
+    public boolean startsEveryLateContainer(Object registry) {
+        DirectFieldAccessor fields = new DirectFieldAccessor(registry); // there is no getter
+        String name = "alwaysStartAfterRefresh";
+        return fields.isReadableProperty(name) && Boolean.TRUE.equals(fields.getPropertyValue(name));
+    }
+
+    @Override
+    public @Nullable Object listenerOf(SmartLifecycle container) {
+        Object listener = properties(container).getMessageListener();
+        return listener instanceof KafkaOperations ? null : listener;
+    }
+
+    @Override
+    public void advise(SmartLifecycle container, DeliveryAdvice advice) {
+        ContainerProperties properties = properties(container);
+        Advice[] chain = properties.getAdviceChain();
+        if (chain.length > 0) { // a new listener would get the chain a second time
+            properties.setAdviceChain(advice);
+        } else {
+            properties.setMessageListener(advice.around(Objects.requireNonNull(properties.getMessageListener())));
+        }
+    }
+
+    private static ContainerProperties properties(SmartLifecycle container) {
+        return ((MessageListenerContainer) container).getContainerProperties();
+    }
+
+    @Override
+    public Container control(SmartLifecycle container, Duration limit) {
+        return new Stopped((MessageListenerContainer) container, limit);
+    }
+
+    /** A hold stops the consumer, because a paused one keeps its partitions. */
+    private static final class Stopped extends Container {
+        private final MessageListenerContainer target;
+        private boolean isPausedHere;
+
+        Stopped(MessageListenerContainer target, Duration limit) {
+            super(target, limit, target::setAutoStartup);
+            this.target = target;
+            target.getContainerProperties().setStopImmediate(true); // the rest of a poll goes to the next consumer
+        }
+
+        /** Also pauses a container that the application starts itself, so that it gets no record before its stop. */
+        @Override
+        void hold() {
+            super.hold();
+            if (!startsByItself() && target instanceof AbstractMessageListenerContainer && !target.isPauseRequested()) {
+                isPausedHere = true;
+                target.pause();
+            }
+        }
+
+        @Override
+        void release() {
+            if (isPausedHere) {
+                isPausedHere = false;
+                target.resume();
+            }
+            super.release();
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package dev.handover.spring.internal.lifecycle;
+
+import dev.handover.Registration;
+import dev.handover.replication.HaNode;
+import dev.handover.replication.internal.NodeColours;
+import dev.handover.takeover.bluegreen.BlueGreen;
+import dev.handover.takeover.bluegreen.TrafficMonitor;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+
+/** Decides whether blue-green lets this instance work, and reports the work to the switch. Any thread. */
+public final class InstanceColour implements SmartInitializingSingleton {
+    private final ListableBeanFactory beans;
+    private final CompletableFuture<Void> known = new CompletableFuture<>();
+    private volatile List<BlueGreen> services = List.of();
+    private volatile @Nullable TrafficMonitor monitor;
+
+    public InstanceColour(ListableBeanFactory beans) {
+        this.beans = beans;
+    }
+
+    /** Finds the beans late, because they may depend on the application's. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        services =
+                List.copyOf(beans.getBeansOfType(BlueGreen.class, false, false).values());
+        monitor = services.isEmpty()
+                ? null
+                : beans.getBeanProvider(TrafficMonitor.class).getIfUnique();
+        known.complete(null);
+    }
+
+    /** Returns whether the instance has a colour. A rehearsal of a restore has no service, and is never live. */
+    public boolean isUsed() {
+        return beans.getBeanNamesForType(BlueGreen.class, false, false).length > 0
+                || beans.containsBeanDefinition("handoverTraffic");
+    }
+
+    /** Returns whether the instance has a colour that is known to be live. */
+    public boolean isLive() {
+        return !services.isEmpty() && services.stream().allMatch(BlueGreen::isLive);
+    }
+
+    /** Reports whether this colour runs jobs, as soon as that is known and after each change. */
+    public Registration onJobs(Consumer<Boolean> listener) {
+        CompletableFuture<Registration> registered = known.thenApply(nothing -> {
+            HaNode node = beans.getBeanProvider(HaNode.class).getIfUnique();
+            Runnable report = () -> {
+                synchronized (this) { // keeps the reports in order
+                    listener.accept(
+                            node == null ? isLive() : NodeColours.of(node).runsJobs());
+                }
+            };
+            List<Registration> parts = node == null
+                    ? services.stream()
+                            .map(service -> service.onStatus(status -> report.run()))
+                            .toList()
+                    : List.of(NodeColours.of(node).onChange(report));
+            report.run();
+            return () -> parts.forEach(Registration::close);
+        });
+        return () -> registered.thenAccept(Registration::close);
+    }
+
+    /** Lets the result of a switch name a job that has not run. */
+    public void declareJob(String job) {
+        known.thenRun(() -> Optional.ofNullable(monitor).ifPresent(present -> present.declareJob(job)));
+    }
+
+    public void recordRun(String job, boolean failed) {
+        TrafficMonitor present = monitor;
+        if (present != null) {
+            present.recordRun(job, failed);
+        }
+    }
+
+    public void recordMessage(String listener, long nanos, boolean failed) {
+        TrafficMonitor present = monitor;
+        if (present != null) {
+            present.record("listener " + listener, nanos, failed);
+        }
+    }
+}
