@@ -87,7 +87,7 @@
     <handover.test.forks>${handover.test.first.jvms}</handover.test.forks>
     <!-- The tier, the tags of its *Test and *IT classes, and whether they repeat everything. See docs/internals/testing.md. -->
     <handover.test.tier>first</handover.test.tier>
-    <handover.matrix>windows | spring-versions | ensembles | old-releases</handover.matrix>
+    <handover.matrix>windows | spring-versions | ensembles | brokers | old-releases</handover.matrix>
     <handover.test.groups/>
     <handover.other.tiers>system,long,mutation,${handover.matrix}</handover.other.tiers>
     <handover.test.excluded>slow,${handover.other.tiers}</handover.test.excluded>

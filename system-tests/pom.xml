@@ -26,6 +26,7 @@
     <module>compatibility</module>
     <module>archive</module>
     <module>sessions</module>
+    <module>brokers</module>
     <module>starter</module>
     <module>kubernetes</module>
   </modules>

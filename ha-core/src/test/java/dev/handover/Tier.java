@@ -36,6 +36,9 @@ public final class Tier {
     /** Runs only with {@code -Pmatrix}: runs several ZooKeeper servers. */
     public static final String ENSEMBLES = "ensembles";
 
+    /** Runs only with {@code -Pmatrix}: runs Kafka or RabbitMQ. */
+    public static final String BROKERS = "brokers";
+
     /** Runs only with {@code -Pmatrix}: needs a release before the last one. */
     public static final String OLD_RELEASES = "old-releases";
 

@@ -1,0 +1,137 @@
+package dev.handover.brokers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.Mockito.timeout;
+import static org.mockito.Mockito.verify;
+
+import dev.handover.Await;
+import dev.handover.Tier;
+import dev.handover.spring.LeaderOnly;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Bean;
+import org.springframework.kafka.annotation.KafkaHandler;
+import org.springframework.kafka.annotation.KafkaListener;
+import org.springframework.kafka.annotation.RetryableTopic;
+import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
+import org.springframework.kafka.core.ConsumerFactory;
+import org.springframework.kafka.core.ProducerFactory;
+import org.springframework.kafka.listener.ConcurrentMessageListenerContainer;
+import org.springframework.kafka.listener.ContainerProperties;
+import org.springframework.kafka.requestreply.ReplyingKafkaTemplate;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+
+@Tag(Tier.BROKERS)
+class KafkaTest extends BrokerContract {
+    @Override
+    TestBroker startBroker(Path directory) throws Exception {
+        return new KafkaServer();
+    }
+
+    @Override
+    SmartLifecycle container(ApplicationContext context) {
+        return context.getBean(KafkaListenerEndpointRegistry.class)
+                .getListenerContainers()
+                .iterator()
+                .next();
+    }
+
+    @KafkaListener(topics = "${queue}", groupId = "${queue}")
+    static class ByType {
+        @Autowired
+        Instance instance;
+
+        @LeaderOnly("payments")
+        @KafkaHandler
+        public void text(String message) {
+            instance.handle(message);
+        }
+    }
+
+    @Test
+    void shouldRunAClassOfHandlersOnlyOnTheLeader() {
+        send("1");
+        a.plain(broker, queue).withBean(ByType.class).run(context -> {
+            assertThat(container(context).isRunning()).isFalse();
+            a.leads = true;
+            a.awaitHandled("1");
+        });
+    }
+
+    @Test
+    void shouldLeaveTheRepliesOfATemplateAlone() {
+        a.coloured(broker, queue).withUserConfiguration(Replies.class).run(context -> {
+            assertThat(context.getBean(ReplyingKafkaTemplate.class).waitForAssignment(Await.LIMIT))
+                    .isTrue();
+        });
+    }
+
+    static class Replies {
+        @Bean
+        ConcurrentMessageListenerContainer<Object, Object> replyContainer(
+                ConsumerFactory<Object, Object> consumers, @Value("${queue}") String queue) {
+            ConcurrentMessageListenerContainer<Object, Object> container =
+                    new ConcurrentMessageListenerContainer<>(consumers, new ContainerProperties(queue));
+            container.getContainerProperties().setGroupId(queue);
+            return container;
+        }
+
+        @Bean
+        ReplyingKafkaTemplate<Object, Object, Object> template(
+                ProducerFactory<Object, Object> producers,
+                ConcurrentMessageListenerContainer<Object, Object> container) {
+            return new ReplyingKafkaTemplate<>(producers, container);
+        }
+    }
+
+    record Batches(Instance instance) {
+        @KafkaListener(id = "batches", topics = "${queue}", batch = "true")
+        public void on(List<String> messages) {
+            messages.forEach(instance::handle);
+        }
+    }
+
+    @Test
+    void shouldReportABatch() {
+        send("1", "2");
+        a.isLive = true;
+        a.coloured(broker, queue).withBean(Batches.class).run(context -> {
+            a.awaitHandled("1", "2");
+            verify(a.traffic, timeout(60_000).atLeastOnce()).record(eq("listener batches"), anyLong(), eq(false));
+        });
+    }
+
+    record Retried(Instance instance) {
+        @RetryableTopic(attempts = "2")
+        @KafkaListener(topics = "${queue}", groupId = "${queue}")
+        public void on(String message) {
+            instance.handle("attempt " + instance.handled.size());
+            throw new IllegalStateException("a column is missing");
+        }
+    }
+
+    @Test
+    void shouldControlTheContainersOfRetryTopics() {
+        send("1");
+        a.coloured(broker, queue)
+                .withBean(ThreadPoolTaskScheduler.class)
+                .withBean(Retried.class)
+                .run(context -> {
+                    assertThat(context.getBean(KafkaListenerEndpointRegistry.class)
+                                    .getListenerContainers())
+                            .hasSize(3)
+                            .noneMatch(SmartLifecycle::isRunning);
+                    a.isLive = true;
+                    a.awaitHandled("attempt 0", "attempt 1");
+                    verify(a.traffic).record(eq("listener Retried.on"), anyLong(), eq(true));
+                });
+    }
+}

@@ -1,0 +1,112 @@
+package dev.handover.brokers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.handover.Await;
+import dev.handover.Tier;
+import dev.handover.spring.LeaderOnly;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.amqp.rabbit.annotation.RabbitHandler;
+import org.springframework.amqp.rabbit.annotation.RabbitListener;
+import org.springframework.amqp.rabbit.connection.ConnectionFactory;
+import org.springframework.amqp.rabbit.core.RabbitTemplate;
+import org.springframework.amqp.rabbit.listener.AbstractMessageListenerContainer;
+import org.springframework.amqp.rabbit.listener.RabbitListenerEndpointRegistry;
+import org.springframework.amqp.rabbit.listener.SimpleMessageListenerContainer;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Bean;
+
+@Tag(Tier.BROKERS)
+class RabbitTest extends BrokerContract {
+    @Override
+    TestBroker startBroker(Path directory) throws Exception {
+        return new RabbitServer(directory);
+    }
+
+    @Override
+    SmartLifecycle container(ApplicationContext context) {
+        return context.getBean(RabbitListenerEndpointRegistry.class)
+                .getListenerContainers()
+                .iterator()
+                .next();
+    }
+
+    @RabbitListener(queues = "${queue}")
+    static class ByType {
+        @Autowired
+        Instance instance;
+
+        @LeaderOnly("payments")
+        @RabbitHandler
+        public void text(String message) {
+            instance.handle(message);
+        }
+    }
+
+    @Test
+    void shouldRunAClassOfHandlersOnlyOnTheLeader() {
+        send("1");
+        a.plain(broker, queue).withBean(ByType.class).run(context -> {
+            assertThat(container(context).isRunning()).isFalse();
+            a.leads = true;
+            a.awaitHandled("1");
+        });
+    }
+
+    @Test
+    void shouldLeaveTheRepliesOfATemplateAlone() {
+        a.coloured(broker, queue).withUserConfiguration(Replies.class).run(context -> {
+            assertThat(context.getBean(SimpleMessageListenerContainer.class).isRunning())
+                    .isTrue();
+        });
+    }
+
+    static class Replies {
+        @Bean
+        SimpleMessageListenerContainer replyContainer(
+                ConnectionFactory connections, RabbitTemplate template, @Value("${queue}") String queue) {
+            template.setReplyAddress(queue);
+            SimpleMessageListenerContainer container = new SimpleMessageListenerContainer(connections);
+            container.setQueueNames(queue);
+            container.setMessageListener(template);
+            return container;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "direct.default-requeue-rejected=false",
+                "simple.acknowledge-mode=none",
+                "direct.acknowledge-mode=none"
+            })
+    void shouldLoseNoPrefetchedMessageOfOtherContainers(String setting) {
+        send("slow", "2", "3");
+        a.isLive = true;
+        a.coloured(broker, queue)
+                .withBean(Prices.class)
+                .withPropertyValues(
+                        "spring.rabbitmq.listener." + setting,
+                        "spring.lifecycle.timeout-per-shutdown-phase=2m",
+                        "spring.rabbitmq.listener.type=" + setting.substring(0, setting.indexOf('.')))
+                .run(context -> {
+                    Await.open("it has a message", a.began);
+                    a.isLive = false;
+                    Await.until("its container stops", () -> !((AbstractMessageListenerContainer) container(context))
+                            .isActive());
+                    a.mayFinish.countDown();
+                    a.awaitLooks(1);
+                    a.setLive(true);
+                    send("4");
+                    a.awaitHandled("slow", "2", "3", "4");
+                    a.setLive(false); // an idle container stops, too
+                });
+    }
+}
