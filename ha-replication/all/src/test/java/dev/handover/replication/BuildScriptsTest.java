@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,6 +92,33 @@ class BuildScriptsTest {
         assertThat(summary(runCi("matrix", "<failure/>", 0)))
                 .contains("system: passed", "windows: FAILED")
                 .doesNotContain("newer-jdk:", "ensembles");
+    }
+
+    @Test
+    void shouldRunTheOldReleasesAfterAChangeOfAnyCodecOrDocumentedFormat() throws IOException {
+        String formats = Files.readString(ProjectFiles.ROOT.resolve("docs/internals/formats.md"));
+        List<String> pathspecs = Files.readAllLines(ProjectFiles.ROOT.resolve(".ci/triggers")).stream()
+                .filter(line -> line.startsWith("old-releases "))
+                .flatMap(line -> Stream.of(line.split(" +")).skip(1))
+                .toList();
+        Program.of("git", "init").in(project).succeed();
+
+        List<String> codecs = filesMatching(List.of("ha-*/src/main/*.java")).stream()
+                .filter(file -> file.endsWith("Codec.java") || formats.contains(file.replaceAll(".*/|\\.java", "`")))
+                .toList();
+
+        assertThat(codecs).isNotEmpty().isSubsetOf(filesMatching(pathspecs));
+    }
+
+    /** Uses the test's own repository, because the sources need not be a clone. */
+    private List<String> filesMatching(List<String> pathspecs) {
+        return Program.of("git", "--git-dir=" + project.resolve(".git"), "--work-tree=.")
+                .with("ls-files", "--others", "--exclude=target", "--")
+                .with(pathspecs)
+                .in(ProjectFiles.ROOT)
+                .succeed()
+                .lines()
+                .toList();
     }
 
     private static String summary(Program.Result result) {

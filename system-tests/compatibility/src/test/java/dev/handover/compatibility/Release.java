@@ -32,10 +32,10 @@ record Release(String name) {
     /** The tag of a system test that runs with the last release, and with the others in the matrix tier. */
     static final String EACH = "each-release";
 
-    /** Returns the releases whose nodes and data this tier tests. Only the matrix tier has more than the last. */
+    /** Returns the releases whose nodes and data this tier tests. The matrix tier has all but the last. */
     static List<Release> tested() throws IOException {
         List<Release> all = all();
-        return Tier.isMatrix() ? all : List.of(all.get(all.size() - 1));
+        return Tier.isMatrix() ? all.subList(0, all.size() - 1) : List.of(all.get(all.size() - 1));
     }
 
     /** All that were recorded, the oldest first. */
@@ -94,6 +94,13 @@ record Release(String name) {
     static List<Release> withWriteThrough() throws IOException {
         return withDatabase().stream()
                 .filter(release -> !release.name.equals("preview-4"))
+                .toList();
+    }
+
+    /** Returns the releases from preview 6 on, whose schedules belong to the cluster and whose colours cover jobs. */
+    static List<Release> withSchedules() throws IOException {
+        return withWriteThrough().stream()
+                .filter(release -> !release.name.equals("preview-5"))
                 .toList();
     }
 
