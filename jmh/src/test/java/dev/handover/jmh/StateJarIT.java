@@ -19,7 +19,8 @@ class StateJarIT {
 
     @Test
     void shouldCompareHandoverWithRedisAndATableAndKillItsLeader() {
-        String page = state("--systems disposable,redis-memory,table --first 1 --work counter,compute --resident 150");
+        String page = state(
+                "--systems disposable,redis-memory,table --first 1 --work counter,compute --resident 150 --kills 1");
 
         assertThat(page)
                 .contains(
@@ -38,7 +39,7 @@ class StateJarIT {
     @Test
     @Tag(Tier.LONG)
     void shouldRunEveryWorkloadOnEverySystem() {
-        String page = state("--systems disposable,disks,leases,cp,imap,redis-memory,redis,table --first 0"
+        String page = state("--systems disposable,disks,leases,cp,imap,redis-memory,redis,table --first 0 --kills 1"
                 + " --work put,counter,get,mixed,compute,lock,get-local,compute-own,lock-own");
 
         assertThat(page).contains("÷ Redis with syncs", "## Handover with disks and leases: ratios");
@@ -46,6 +47,25 @@ class StateJarIT {
             assertThat(page)
                     .contains("| " + system + " | exact: ")
                     .containsPattern("\n\\| " + system + " \\| " + RATIO);
+        }
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void shouldCompareALoneInstanceWithATable() {
+        String page = state("--systems disposable,table --instances 1 --work put --first 0 --kills 0");
+
+        assertThat(page).contains("| work | ÷ a table |").containsPattern("\\| put, 2 threads \\| " + RATIO);
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void shouldCompareWriteThroughAndStandbysWithTheDefaults() {
+        String page = state("--systems disposable,write-through,standbys --work counter --first 0 --kills 0");
+
+        assertThat(page).contains("| work | ÷ Handover |");
+        for (String system : new String[] {"Handover with write-through", "Handover with standbys"}) {
+            assertThat(page).contains("## " + system + ": ratios", "| " + system + " | exact: ");
         }
     }
 
@@ -79,7 +99,7 @@ class StateJarIT {
 
     private String state(String options) {
         return Program.of(Program.JAVA, "-XX:TieredStopAtLevel=1", "-jar", BenchmarksJarIT.JAR, "state")
-                .with("--threads 2 --warm 0 --rounds 1 --slice 200 --idle 1 --kills 1".split(" "))
+                .with("--threads 2 --warm 0 --rounds 1 --slice 200 --idle 1".split(" "))
                 .with("--jvm", String.join(" ", Program.SHORT_LIVED))
                 .with("--setting", "failureTimeout=PT5S") // on a busy machine, too, all replicas stay in sync
                 .with("--setting", "heartbeat=PT0.05S") // a read lease needs two of them

@@ -52,13 +52,14 @@ final class Deployment implements Entrant<Work> {
         this.product = product;
         this.options = options;
         this.report = report;
-        ports = Ports.choose(options.instances() + 1);
+        ports = Ports.choose(options.instances() + product.idleInstances() + 1);
         directory = Files.createDirectory(parent.resolve(product.name().toLowerCase(Locale.ROOT)));
         try {
             version = startServer();
             start = startInstances();
             first = options.firstSeconds() == 0 ? new Slice(0) : firstSeconds();
-            askAll("fill"); // through each instance, because Hazelcast CP creates a proxy for each key
+            startIdleInstances();
+            askCallers("fill"); // through each instance, because Hazelcast CP creates a proxy for each key
         } catch (IOException | InterruptedException | RuntimeException e) {
             close();
             throw e;
@@ -66,7 +67,7 @@ final class Deployment implements Entrant<Work> {
     }
 
     private String startServer() throws IOException, InterruptedException {
-        Server started = product.startServer(ports.get(options.instances()), directory);
+        Server started = product.startServer(ports.get(ports.size() - 1), directory);
         server = started;
         return started == null ? product.hazelcastVersion() : started.awaitReady();
     }
@@ -87,6 +88,16 @@ final class Deployment implements Entrant<Work> {
         return Stream.of(millis, processorMillis / options.instances(), residentMiB / options.instances())
                 .map(number -> String.format(Locale.ROOT, "%,d", number))
                 .toList();
+    }
+
+    /** Starts one at a time, because JVMs that start together starve the in-sync replicas. */
+    private void startIdleInstances() throws IOException, InterruptedException {
+        for (int i = 0; i < product.idleInstances(); i++) {
+            awaitRedundancy();
+            Spawned idle = spawn(instances.size());
+            instances.add(idle);
+            idle.answer(TIMEOUT_SECONDS);
+        }
     }
 
     private Slice firstSeconds() throws IOException, InterruptedException {
@@ -132,7 +143,7 @@ final class Deployment implements Entrant<Work> {
 
     /** Collects the garbage of each instance, and returns the mean of what is left. */
     long liveHeapMiB() throws IOException, InterruptedException {
-        return askAll("heap").stream().mapToLong(Long::parseLong).sum() / options.instances();
+        return askAll("heap").stream().mapToLong(Long::parseLong).sum() / instances.size();
     }
 
     List<ProcessStats> instances() {
@@ -169,15 +180,16 @@ final class Deployment implements Entrant<Work> {
         Spawned leader = instances.get(leader());
         Copies before = copies(leader);
         Slice slice = load(work, millis);
-        before.check(copies(leader), Place.MEMBERS);
+        before.check(copies(leader), Place.copiesOf(instances.size()));
         return slice;
     }
 
     private Slice load(Work work, int millis) throws IOException, InterruptedException {
         long from = System.currentTimeMillis() + RAMP_MILLIS;
-        List<Tally> each = askAll("run " + work.workload() + " " + work.threads() + " " + from + " " + millis).stream()
-                .map(Tally::parse)
-                .toList();
+        List<Tally> each =
+                askCallers("run " + work.workload() + " " + work.threads() + " " + from + " " + millis).stream()
+                        .map(Tally::parse)
+                        .toList();
         Tally sum = Tally.sum(each);
         counter += work.workload() == Workload.COUNTER ? sum.all() : 0;
         hotKey += work.workload().incrementsHotKey() ? sum.all() : 0;
@@ -258,8 +270,16 @@ final class Deployment implements Entrant<Work> {
         Thread.sleep(POLL_MILLIS);
     }
 
-    /** Sends a command to all instances, which work on it at the same time, and returns their answers. */
     private List<String> askAll(String command) throws IOException, InterruptedException {
+        return ask(instances, command);
+    }
+
+    private List<String> askCallers(String command) throws IOException, InterruptedException {
+        return ask(instances.subList(0, options.instances()), command);
+    }
+
+    /** Sends a command to instances, which work on it at the same time, and returns their answers. */
+    private static List<String> ask(List<Spawned> instances, String command) throws IOException, InterruptedException {
         for (Spawned instance : instances) {
             instance.say(command);
         }

@@ -20,7 +20,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** {@link SharedState} on one of three nodes. */
+/** {@link SharedState} on one node. */
 final class HandoverStore implements Store {
     private static final GroupId GROUP = GroupId.of("shared");
     private static final Duration LOCK_TIMEOUT = Duration.ofMinutes(1);
@@ -28,9 +28,11 @@ final class HandoverStore implements Store {
     private final HaNode node;
     private final SharedState shared;
     private final SharedMap<String, String> map;
+    private final int replicas;
 
     /** Starts the node. The settings are those of {@link BuilderSettings}. */
-    HandoverStore(HaNode.Builder builder, List<String> settings) {
+    HandoverStore(HaNode.Builder builder, Place place, List<String> settings) {
+        replicas = Place.copiesOf(place.instances());
         BuilderSettings.apply(settings, builder);
         node = builder.start();
         shared = SharedState.join(node);
@@ -100,7 +102,7 @@ final class HandoverStore implements Store {
 
     @Override
     public boolean isRedundant() {
-        return copies().areAll(Place.MEMBERS);
+        return copies().areAll(replicas);
     }
 
     private GroupStatus status() {

@@ -19,6 +19,11 @@ record Place(int self, List<Integer> ports, Path data) {
         return ports.size() - 1;
     }
 
+    /** Returns the number of in-sync replicas that a deployment of this size has. */
+    static int copiesOf(int instances) {
+        return Math.min(MEMBERS, instances);
+    }
+
     int port() {
         return ports.get(self);
     }

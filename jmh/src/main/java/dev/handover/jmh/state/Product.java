@@ -18,6 +18,11 @@ enum Product {
             "Handover",
             "disposable instances on PostgreSQL, and the defaults. A write is in the memory of three before its"
                     + " answer, and in the database about a second later"),
+    WRITE_THROUGH(
+            "write-through",
+            "Handover with write-through",
+            "disposable instances with `writeThrough`. A write is in the database before its answer"),
+    STANDBYS("standbys", "Handover with standbys", "disposable instances, and nine more that make no calls"),
     DISKS("disks", "Handover with disks", "three voters. A write is synced on two disks before its answer"),
     LEASES("leases", "Handover with disks and leases", "the same with `readLeases` of 500 ms and `followerReadLeases`"),
     CP(
@@ -84,7 +89,16 @@ enum Product {
     }
 
     boolean isHandover() {
-        return this == DISPOSABLE || this == DISKS || this == LEASES;
+        return this == DISPOSABLE || isVariantOfDisposable() || this == DISKS || this == LEASES;
+    }
+
+    boolean isVariantOfDisposable() {
+        return this == WRITE_THROUGH || this == STANDBYS;
+    }
+
+    /** Returns the number of further instances, which start last and make no measured calls. */
+    int idleInstances() {
+        return this == STANDBYS ? 9 : 0;
     }
 
     /** Returns whether the instances hold the data, so that one of them leads. */
@@ -96,7 +110,7 @@ enum Product {
     @Nullable
     Server startServer(int port, Path directory) throws IOException, InterruptedException {
         return switch (this) {
-            case DISPOSABLE, TABLE -> new PostgresServer(port, directory);
+            case DISPOSABLE, WRITE_THROUGH, STANDBYS, TABLE -> new PostgresServer(port, directory);
             case REDIS, REDIS_MEMORY -> new RedisServer(port, directory, this == REDIS);
             case DISKS, LEASES, CP, IMAP -> null;
         };
@@ -108,7 +122,11 @@ enum Product {
 
     /** Returns what {@code BuilderSettings} applies to the nodes of Handover. */
     List<String> settings() {
-        return this == LEASES ? List.of("readLeases=PT0.5S", "followerReadLeases=true") : List.of();
+        return switch (this) {
+            case LEASES -> List.of("readLeases=PT0.5S", "followerReadLeases=true");
+            case WRITE_THROUGH -> List.of("writeThrough=true");
+            default -> List.of();
+        };
     }
 
     /** Returns the version of Hazelcast; empty for the other products. */
@@ -136,8 +154,9 @@ enum Product {
     /** Starts the product in this process. */
     Store open(Place place, List<String> settings) throws InterruptedException {
         return switch (this) {
-            case DISPOSABLE -> new HandoverStore(HandoverStore.disposable(place), settings);
-            case DISKS, LEASES -> new HandoverStore(HandoverStore.voter(place), settings);
+            case DISPOSABLE, WRITE_THROUGH, STANDBYS ->
+                new HandoverStore(HandoverStore.disposable(place), place, settings);
+            case DISKS, LEASES -> new HandoverStore(HandoverStore.voter(place), place, settings);
             case CP -> new CpStore(place);
             case IMAP -> new ImapStore(place);
             case REDIS, REDIS_MEMORY -> new RedisStore(place);

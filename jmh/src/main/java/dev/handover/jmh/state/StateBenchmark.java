@@ -88,8 +88,12 @@ public final class StateBenchmark {
     }
 
     private void reportCalls(Results results) {
-        for (String own : titles(Product::isHandover)) {
-            report.ratios(results, Figure.PER_SECOND, own, titles(product -> !product.isHandover()), List.of());
+        for (Product own : options.products()) {
+            if (own.isHandover()) {
+                List<String> peers = titles(
+                        peer -> !peer.isHandover() || (peer == Product.DISPOSABLE && own.isVariantOfDisposable()));
+                report.ratios(results, Figure.PER_SECOND, own.title(), peers, List.of());
+            }
         }
         report.figures(
                 results, titles(product -> true), Figure.PER_SECOND, Figure.P50, Figure.P99, Figure.SMALLEST_SHARE);

@@ -30,10 +30,10 @@ record StateOptions(
             and the systems take turns. The tables go to standard output, and each slice to standard error.
 
               --systems a,b    of disposable, disks, cp, imap, redis-memory, table        (these)
-                               and leases, redis
+                               and write-through, standbys, leases, redis
               --work a,b       of put, counter, get, mixed, compute, lock, lock-own       (these)
                                and get-local, compute-own
-              --instances n    of each system; more only with disposable, imap or servers (3)
+              --instances n    of each system; disks, leases and cp need three            (3)
               --threads n,m    in each instance                                           (1,16)
               --first n        seconds that are measured right after the start            (10)
               --warm n         seconds of warm-up for each system, spread over the rows   (40)
@@ -67,7 +67,7 @@ record StateOptions(
                         .flatMap(workload -> threads.stream().map(count -> new Work(workload, count)))
                         .toList(),
                 Schedule.parse(line, 40, 3),
-                line.number("--instances", Place.MEMBERS, Place.MEMBERS, 16),
+                line.number("--instances", Place.MEMBERS, 1, 16),
                 line.number("--kills", 3, 0, 1000),
                 line.number("--resident", 400, 0, 1 << 20),
                 line.number("--idle", 20, 0, 3600),
@@ -76,10 +76,16 @@ record StateOptions(
                 line.pairs("--setting"),
                 Path.of(line.text("--directory", "target/state")));
         line.checkAllTaken();
-        if (options.instances > Place.MEMBERS
+        if (options.instances != Place.MEMBERS
                 && Stream.of(Product.DISKS, Product.LEASES, Product.CP).anyMatch(options.products::contains)) {
             throw new IllegalArgumentException("--instances " + options.instances
                     + " does not work with disks, leases or cp, which have three members; leave them out of --systems");
+        }
+        if (options.instances < Place.MEMBERS
+                && (options.kills > 0
+                        || Stream.of(Product.STANDBYS, Product.IMAP).anyMatch(options.products::contains))) {
+            throw new IllegalArgumentException("--instances " + options.instances
+                    + " is too few for kills, standbys and imap; add --kills 0, and leave these out of --systems");
         }
         BuilderSettings.apply(options.settings, HaNode.builder(NodeId.of("any"))); // only checks them
         return options;

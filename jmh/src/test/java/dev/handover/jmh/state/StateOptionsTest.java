@@ -24,6 +24,17 @@ class StateOptionsTest {
     }
 
     @Test
+    void shouldAllowALoneInstanceOnlyWhereItCanWork() {
+        assertThat(parse("--instances 1 --kills 0 --systems disposable,table").instances())
+                .isOne();
+        assertThatThrownBy(() -> parse("--instances 1 --systems disposable")).hasMessageContaining("--kills 0");
+        assertThatThrownBy(() -> parse("--instances 1 --kills 0 --systems disks"))
+                .hasMessageContaining("three members");
+        assertThatThrownBy(() -> parse("--instances 2 --kills 0 --systems standbys"))
+                .hasMessageContaining("too few");
+    }
+
+    @Test
     void shouldNameWhatItDoesNotUnderstand() {
         assertThatThrownBy(() -> parse("--systems etcd")).hasMessageContainingAll("'etcd'", "disposable");
         assertThatThrownBy(() -> parse("--systems cp,cp")).hasMessageContaining("cp,cp names one twice");

@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -109,8 +108,7 @@ abstract class ApplicationsOnPostgres {
                 .toList();
     }
 
-    /** @param together number of instances in each generation, of which the first is the successor */
-    void checkNothingIsLost(String what, int firstSuccessor, int together) throws IOException {
+    private void checkWritesOnANewInstance(int firstSuccessor) throws IOException {
         Set<String> keys = Set.of(ask(start(), "keys").split(",", -1));
         assertThat(printed("put"))
                 .isNotEmpty()
@@ -122,6 +120,11 @@ abstract class ApplicationsOnPostgres {
         for (int i = firstSuccessor; i < all.size(); i++) {
             assertThat(Files.readAllLines(directory.resolve(i + ".log"))).noneMatch(line -> line.contains(" ERROR "));
         }
+    }
+
+    /** @param together number of instances in each generation, of which the first is the successor */
+    void checkNothingIsLost(String what, int firstSuccessor, int together) throws IOException {
+        checkWritesOnANewInstance(firstSuccessor);
         List<Long> millis = IntStream.iterate(firstSuccessor, i -> i < all.size(), i -> i + together)
                 .mapToObj(printed("serves")::get)
                 .map(Long::valueOf)
@@ -133,22 +136,13 @@ abstract class ApplicationsOnPostgres {
         assertThat(millis).allMatch(time -> time < SERVES_MILLIS);
     }
 
-    /** Returns the median ratio of alternating slices. The first half of them warms up. */
-    static double ratio(Child child, int threads) {
-        List<long[]> slices = new ArrayList<>();
-        String arguments = " " + threads + " " + Repetitions.of(200, 1500);
-        int count = Repetitions.of(2, 18);
-        for (int i = 0; i < count; i++) {
-            slices.add(new long[] {
-                Long.parseLong(ask(child, "map" + arguments)), Long.parseLong(ask(child, "table" + arguments))
-            });
-        }
-        List<long[]> sorted = new ArrayList<>(slices.subList(count / 2, count));
-        sorted.sort(Comparator.comparingDouble(slice -> slice[0] / (double) slice[1]));
-        long[] median = sorted.get(sorted.size() / 2);
-        double ratio = median[0] / (double) median[1];
-        figure("%d threads: %d puts/s, table %d/s, ratio %.2f", threads, median[0], median[1], ratio);
-        return ratio;
+    /** Lets sixteen threads of the first instance write, so that they share commits, and checks what a kill leaves. */
+    void writeConcurrentlyAndKill(List<Child> instances) throws IOException {
+        ask(instances.get(0), "count 16");
+        awaitWrites(instances.get(0), Repetitions.of(500, 10_000));
+        killAtOnce(instances);
+
+        checkWritesOnANewInstance(instances.size());
     }
 
     static void figure(String format, Object... values) {

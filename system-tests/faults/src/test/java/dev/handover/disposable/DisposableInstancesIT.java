@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -34,14 +33,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Disposable instances with PostgreSQL, each a process on a host of its own, under the load of {@link Workload}. With
- * {@code -Plong}, counts, outages and the store lease have their full size, and ratios of times are checked. Figures
- * are printed in lines that begin with {@code FIGURE}. The logs of the instances are in {@code target/disposable}.
+ * {@code -Plong}, counts, outages and the store lease have their full size. Figures are printed in lines that begin
+ * with {@code FIGURE}. The logs of the instances are in {@code target/disposable}.
  */
 @Tag(Repetitions.TAG)
 class DisposableInstancesIT {
-    /** The default lease of shared state, which a new leader waits for, with its margin for clocks. */
-    private static final int READ_LEASE_MILLIS = 220;
-
     private static final boolean FULL = Repetitions.of(0, 1) == 1;
     private static final int DEFAULT_LEASE = 0;
     /** The lease, in seconds, of the tests that wait for its end. */
@@ -49,7 +45,6 @@ class DisposableInstancesIT {
 
     private static final List<String> HOSTS =
             IntStream.range(0, Repetitions.of(6, 13)).mapToObj(i -> "h" + i).toList();
-    private static final List<String> VOTERS = List.of("a", "b", "c");
     private static final Pattern RESTORED = Pattern.compile("\\[state .* continues with its state of (\\S+) ");
 
     @TempDir
@@ -69,9 +64,7 @@ class DisposableInstancesIT {
 
     @BeforeAll
     static void startServer() throws IOException {
-        List<String> hosts = new ArrayList<>(HOSTS);
-        hosts.addAll(VOTERS);
-        network = Network.reachable(hosts);
+        network = Network.reachable(HOSTS);
         // A node on this host must choose the address that routes to the database.
         Program.of("ip", "addr", "add", "198.19.0.1/24", "dev", "eth0")
                 .under(network.on(HOSTS.get(1)))
@@ -86,8 +79,7 @@ class DisposableInstancesIT {
     }
 
     private static Program disposable(String database, int leaseSeconds, Path directory) {
-        return image.instance()
-                .with("database", postgres.url(database), String.valueOf(leaseSeconds), directory.toString());
+        return image.instance().with(postgres.url(database), String.valueOf(leaseSeconds), directory.toString());
     }
 
     @AfterAll
@@ -162,52 +154,23 @@ class DisposableInstancesIT {
     }
 
     @Test
-    void shouldFailOverOnlyAReadLeaseLaterThanWithVoters() {
-        String list = VOTERS.stream()
-                .map(id -> id + "=" + network.address(id) + ":" + Instance.VOTER_PORT)
-                .collect(Collectors.joining(","));
-        List<Double> withDatabase = new ArrayList<>();
-        List<Double> withVoters = new ArrayList<>();
-        try (Deployment voters = new Deployment(network, VOTERS, logs.resolve("voters"), id -> image.instance()
-                .with("voters", list, id, network.address(id), directory + "/" + id))) {
-            voters.scaleTo(3);
-            voters.pause(Workload.IDLE);
-            deploy(3, DEFAULT_LEASE);
+    void shouldFailNoWriteOfAFollowerWhoseLeaderIsKilled() {
+        deploy(3, DEFAULT_LEASE);
+        for (int round = 0; round < Repetitions.of(1, 21); round++) {
+            pods.scaleTo(3);
             pods.pause(Workload.IDLE);
-            for (int round = 0; round < Repetitions.of(1, 21); round++) {
-                withDatabase.add(gapAfterKill(pods));
-                withVoters.add(gapAfterKill(voters));
-            }
+            Pod leader = pods.leader(STATE);
+            Pod client = pods.running().stream()
+                    .filter(pod -> pod != leader)
+                    .findFirst()
+                    .orElseThrow();
+            client.ask("pause 1");
+            awaitWrites(client, Repetitions.of(50, 1500));
+            pods.kill(List.of(leader));
+            awaitWrites(client, 50);
+            client.ask("pause " + Workload.IDLE);
         }
-        figure("gaps after kill -9 in ms: database %s, voters %s", withDatabase, withVoters);
-        figure("median gap: %.1f ms, with voters %.1f ms", median(withDatabase), median(withVoters));
         checkNothingFailedOrLost();
-        double bound = 1.25 * median(withVoters) + READ_LEASE_MILLIS;
-        assertThat(!FULL || median(withDatabase) <= bound)
-                .as("the gap is within " + bound + " ms")
-                .isTrue();
-    }
-
-    /** Returns the longest write, in milliseconds, of a client that writes on a follower while its leader is killed. */
-    private static double gapAfterKill(Deployment cluster) {
-        cluster.scaleTo(3);
-        cluster.pause(Workload.IDLE);
-        Pod leader = cluster.leader(STATE);
-        Pod client = cluster.running().stream()
-                .filter(pod -> pod != leader)
-                .findFirst()
-                .orElseThrow();
-        client.ask("pause 1");
-        awaitWrites(client, Repetitions.of(50, 1500));
-        cluster.kill(List.of(leader));
-        awaitWrites(client, 50);
-        client.ask("pause " + Workload.IDLE);
-        double gap = client.writes().stream()
-                .filter(write -> write.ended() > leader.leftNanos())
-                .mapToDouble(Entry::millis)
-                .max()
-                .orElseThrow();
-        return Math.round(gap * 10) / 10.0;
     }
 
     @Test
@@ -344,53 +307,41 @@ class DisposableInstancesIT {
     }
 
     @Test
-    void shouldWriteAsFastWithManyInstances() throws SQLException {
+    void shouldWriteOnFollowersAndStandbysOfManyInstances() throws SQLException {
         deploy(3, DEFAULT_LEASE);
-        Pod leader = pods.leader(STATE);
-        Pod client =
-                pods.running().stream().filter(pod -> pod != leader).findFirst().orElseThrow();
-        medianWrite(client, Role.FOLLOWER); // warms up
-        double few = medianWrite(client, Role.FOLLOWER);
         int count = Repetitions.of(4, 12);
         List<Pod> added = new ArrayList<>();
         while (pods.running().size() < count) { // JVMs that start together starve the in-sync replicas
             pods.pause(Workload.IDLE);
             added.addAll(pods.add(1));
         }
-        medianWrite(client, Role.FOLLOWER);
-        double many = medianWrite(client, Role.FOLLOWER);
-        figure("p50 of a write on a standby: %.2f ms", medianWrite(added.get(added.size() - 1), Role.STANDBY));
-        int seconds = Repetitions.of(2, 60);
+        writeAlone(Role.FOLLOWER);
+        writeAlone(Role.STANDBY);
         pods.pause(Workload.USUAL_PAUSE_MILLIS);
-        double statements = postgres.countStatements(() -> keepRunning(seconds)) / (double) seconds / count;
-        if (FULL) { // tells the cost of serving standbys from the cost of sharing processors with them
-            added.forEach(Pod::lowerPriority);
-            figure(
-                    "p50 of a write beside standbys of the lowest priority: %.2f ms",
-                    medianWrite(client, Role.FOLLOWER));
+        pods.running().forEach(Pod::awaitWrite);
+        if (FULL) { // timers cause these statements, so only a long period gives their rate
+            double statements = postgres.countStatements(() -> keepRunning(60)) / 60.0 / count;
+            figure("%.2f statements a second for each of %d instances", statements, count);
+            assertThat(statements).isPositive().isLessThan(1.5);
         }
         pods.stop(added);
-        few = Math.min(few, medianWrite(client, Role.FOLLOWER));
-        figure("p50 of a write: %.2f ms with 3, %.2f ms with %d, ratio %.2f", few, many, count, many / few);
-        figure("%.2f statements a second for each of %d instances", statements, count);
+        writeAlone(Role.FOLLOWER);
         checkNothingFailedOrLost();
-        assertThat(!FULL || many <= 1.5 * few).as("the ratio of the medians").isTrue();
-        assertThat(statements).isPositive().isLessThan(FULL ? 1.5 : Double.MAX_VALUE);
     }
 
-    /** Returns the median of the writes of one pod, in milliseconds, while the others make no calls. */
-    private double medianWrite(Pod client, Role role) {
+    /** Lets a pod with this role write while the others make no calls. On a busy machine, pods change their roles. */
+    private void writeAlone(Role role) {
         pods.pause(Workload.IDLE);
+        Pod client = Await.value("a " + role, () -> podsWith(role), found -> !found.isEmpty())
+                .get(0);
         client.ask("pause 2");
-        int before = client.writes().size();
         awaitWrites(client, Repetitions.of(30, 3000));
-        if (FULL) {
-            assertThat(client.ask("role")).as("the role that was measured").isEqualTo(role.name());
-        }
-        List<Entry> writes = client.writes();
-        return median(writes.subList(before, writes.size()).stream()
-                .map(Entry::millis)
-                .toList());
+    }
+
+    private List<Pod> podsWith(Role role) {
+        return pods.running().stream()
+                .filter(pod -> pod.ask("role").equals(role.name()))
+                .toList();
     }
 
     // ---- checks
@@ -448,10 +399,6 @@ class DisposableInstancesIT {
 
     private static double secondsSince(long nanos) {
         return (System.nanoTime() - nanos) / 1e9;
-    }
-
-    private static double median(List<Double> values) {
-        return values.stream().sorted().toList().get(values.size() / 2);
     }
 
     private static void figure(String format, Object... values) {

@@ -62,7 +62,7 @@ class DisposableSoakIT {
                 Postgres server = new Postgres(directory, hosts.bridgeAddress());
                 Deployment deployment = new Deployment(hosts, HOSTS, logs, host -> image.of(
                                 Instance.class, "-D" + Instance.DEFAULTS + "=true", "-D" + Workload.COUNTS + "=true")
-                        .with("database", server.url("postgres"), "0", directory.toString()))) {
+                        .with(server.url("postgres"), "0", directory.toString()))) {
             network = hosts;
             postgres = server;
             pods = deployment;

@@ -2,7 +2,6 @@ package dev.handover.disposable;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.handover.GroupId;
-import dev.handover.NodeId;
 import dev.handover.continuity.Incident;
 import dev.handover.harness.Child;
 import dev.handover.netty.NettyTransport;
@@ -24,13 +23,12 @@ import java.util.stream.Collectors;
 
 /**
  * An application that runs a {@link Workload}. It takes commands on stdin, so that they also arrive while its network
- * is cut. Its arguments are {@code database URL LEASE_SECONDS DIRECTORY}, or {@code voters LIST ID HOST DIRECTORY}.
+ * is cut. Its arguments are {@code URL LEASE_SECONDS DIRECTORY}.
  */
 public final class Instance {
     static final String CLUSTER = "orders";
     static final GroupId STATE = GroupId.of("state");
     static final GroupId JOB = GroupId.of("job");
-    static final int VOTER_PORT = 7101;
     /** The system property for default time-outs in any tier. */
     static final String DEFAULTS = "instance.defaults";
 
@@ -43,7 +41,7 @@ public final class Instance {
     private final Workload workload;
 
     private Instance(String[] arguments) {
-        HaNode.Builder builder = arguments[0].equals("database") ? disposable(arguments) : voter(arguments);
+        HaNode.Builder builder = disposable(arguments);
         // The other tiers must also pass on a busy machine.
         if (!Boolean.getBoolean("handover.test.long") && !Boolean.getBoolean(DEFAULTS)) {
             builder.failureTimeout(Duration.ofSeconds(4)).commandTimeout(Duration.ofSeconds(30));
@@ -59,22 +57,15 @@ public final class Instance {
     }
 
     private HaNode.Builder disposable(String[] arguments) {
-        pool.setJdbcUrl(arguments[1]);
+        pool.setJdbcUrl(arguments[0]);
         pool.setMaximumPoolSize(POOL_SIZE);
         pool.setMinimumIdle(1);
         HaNode.Builder builder = HaNode.builder()
                 .database(pool, CLUSTER)
                 .transport(NettyTransport.listen())
-                .temporaryDirectory(Path.of(arguments[3]));
-        long lease = Long.parseLong(arguments[2]);
+                .temporaryDirectory(Path.of(arguments[2]));
+        long lease = Long.parseLong(arguments[1]);
         return lease == 0 ? builder : builder.storeLease(Duration.ofSeconds(lease));
-    }
-
-    private static HaNode.Builder voter(String[] arguments) {
-        return HaNode.builder(NodeId.of(arguments[2]))
-                .voters(arguments[1])
-                .transport(NettyTransport.listen(arguments[3], VOTER_PORT))
-                .dataDirectory(Path.of(arguments[4]));
     }
 
     public static void main(String[] arguments) throws Exception {

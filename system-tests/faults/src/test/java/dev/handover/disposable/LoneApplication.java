@@ -17,10 +17,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Base64;
 import java.util.Collections;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -30,9 +28,6 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class LoneApplication {
     /** The system property for that setting. */
     static final String WRITE_THROUGH = "instance.write-through";
-
-    private static final int KEYS = 10_000;
-    private static final String VALUE = "v".repeat(100);
 
     private final HikariDataSource pool = new HikariDataSource();
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -70,7 +65,8 @@ public final class LoneApplication {
     private Object answer(String[] command) throws Exception {
         return switch (command[0]) {
             case "count" -> {
-                Collections.<Runnable>nCopies(4, this::count).forEach(threads::execute);
+                int writers = command.length > 1 ? Integer.parseInt(command[1]) : 4;
+                Collections.<Runnable>nCopies(writers, this::count).forEach(threads::execute);
                 yield "";
             }
             case "members" ->
@@ -91,8 +87,6 @@ public final class LoneApplication {
                 yield "";
             }
             case "keys" -> String.join(",", map.view().keySet());
-            case "map", "table" ->
-                writesPerSecond(command[0].equals("map"), Integer.parseInt(command[1]), Long.parseLong(command[2]));
             default -> throw new IllegalArgumentException(command[0]);
         };
     }
@@ -151,36 +145,5 @@ public final class LoneApplication {
             Workload.print("failed", e);
         }
         return drawn.toString();
-    }
-
-    private long writesPerSecond(boolean toMap, int count, long millis) throws Exception {
-        long begun = System.nanoTime();
-        Callable<Long> writer = () -> {
-            long writes = 0;
-            for (; System.nanoTime() - begun < millis * 1_000_000; writes++) {
-                String key = "key-" + ThreadLocalRandom.current().nextInt(KEYS);
-                if (toMap) {
-                    map.put(key, VALUE);
-                } else {
-                    upsert(key);
-                }
-            }
-            return writes;
-        };
-        long sum = 0;
-        for (Future<Long> writes : threads.invokeAll(Collections.nCopies(count, writer))) {
-            sum += writes.get();
-        }
-        return sum * 1_000_000_000 / (System.nanoTime() - begun);
-    }
-
-    private void upsert(String key) throws SQLException {
-        try (Connection connection = pool.getConnection();
-                PreparedStatement statement = connection.prepareStatement(
-                        "INSERT INTO plain VALUES (?, ?) ON CONFLICT (name) DO UPDATE SET value = EXCLUDED.value")) {
-            statement.setString(1, key);
-            statement.setString(2, VALUE);
-            statement.executeUpdate();
-        }
     }
 }

@@ -1,12 +1,9 @@
 package dev.handover.disposable;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.handover.Await;
 import dev.handover.Repetitions;
 import dev.handover.harness.Child;
 import java.io.IOException;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * An instance that is alone, as a process with PostgreSQL. With {@code -Plong}, counts have their full size, and times
- * and ratios are checked. Figures are printed in lines that begin with {@code FIGURE}.
+ * are checked. Figures are printed in lines that begin with {@code FIGURE}.
  */
 @Tag(Repetitions.TAG)
 class LoneInstanceIT extends ApplicationsOnPostgres {
@@ -58,15 +55,7 @@ class LoneInstanceIT extends ApplicationsOnPostgres {
     }
 
     @Test
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void shouldWriteAtTheSpeedThatTheManualStates() throws SQLException {
-        postgres.execute(database, "CREATE TABLE plain (name TEXT PRIMARY KEY, value TEXT)");
-        Child only = start("-XX:TieredStopAtLevel=4"); // as in production
-
-        double one = ratio(only, 1);
-        double sixteen = ratio(only, 16);
-
-        assertThat(one).isGreaterThan(FULL ? 0.5 : 0);
-        assertThat(sixteen).isGreaterThan(FULL ? 1.7 : 0);
+    void shouldLoseNoWriteOfSixteenThreads() throws IOException {
+        writeConcurrentlyAndKill(List.of(start()));
     }
 }

@@ -100,18 +100,6 @@ final class Pod implements AutoCloseable {
         }
     }
 
-    /** Leaves it only the processor time that no other process wants. */
-    void lowerPriority() {
-        Program.of(
-                        "chrt",
-                        "--all-tasks",
-                        "--idle",
-                        "--pid",
-                        "0",
-                        String.valueOf(child.handle().pid()))
-                .succeed();
-    }
-
     /** Sends SIGTERM. */
     void terminate() {
         leftNanos = System.nanoTime();

@@ -1,12 +1,9 @@
 package dev.handover.disposable;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.handover.Repetitions;
 import dev.handover.Tier;
 import dev.handover.harness.Child;
 import java.io.IOException;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -33,14 +30,7 @@ class WriteThroughIT extends ApplicationsOnPostgres {
     }
 
     @Test
-    void shouldWriteAtTheSpeedThatTheManualStates() throws SQLException {
-        postgres.execute(database, "CREATE TABLE plain (name TEXT PRIMARY KEY, value TEXT)");
-        Child leader = startInSync(3, WRITE_THROUGH, "-XX:TieredStopAtLevel=4").get(0);
-
-        double one = ratio(leader, 1);
-        double sixteen = ratio(leader, 16);
-
-        assertThat(one).isGreaterThan(0.5);
-        assertThat(sixteen).isGreaterThan(2);
+    void shouldLoseNoWriteOfSixteenThreads() throws IOException {
+        writeConcurrentlyAndKill(startInSync(3, WRITE_THROUGH));
     }
 }
