@@ -205,12 +205,13 @@ final class Company implements AutoCloseable {
 
     /** Asks an instance for an action of the operations page. */
     HttpResponse<String> act(String name, String action, String target) throws IOException, InterruptedException {
+        String value = target.isEmpty() ? "null" : "\"" + target + "\"";
         return http.send(
                 HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port(name) + "/actuator/handover/" + action))
                         .timeout(LONG)
                         .header("Content-Type", "application/json")
                         .POST(HttpRequest.BodyPublishers.ofString(
-                                "{\"subject\":\"orders\",\"target\":\"" + target + "\",\"confirm\":\"orders\"}"))
+                                "{\"subject\":\"orders\",\"target\":" + value + ",\"confirm\":\"orders\"}"))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
     }

@@ -143,8 +143,8 @@ final class SignalAnalysis {
         Outcomes before = old.before(signal).latest();
         Outcomes since = fresh.since(signal);
         boolean isJob = Signals.isJob(signal);
-        if (!isJob && since.failed() < (atEnd ? 2 : FAILED_REQUESTS)) {
-            return false; // the first requests of a process can fail together
+        if (!isJob && since.failed() < (atEnd && since.failed() > since.served() ? 2 : FAILED_REQUESTS)) {
+            return false; // the first requests of a process can fail together, and a broker repeats a bad message
         } else if (margin < 1
                 && before.failed() == 0
                 && since.served() == 0
