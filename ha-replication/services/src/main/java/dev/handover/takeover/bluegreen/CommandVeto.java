@@ -7,7 +7,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Lets an instance block the commands that it cannot read only while its version serves, or is about to. */
+/** Lets an instance block the commands that it cannot read only while its version serves, or may return. */
 final class CommandVeto {
     private CommandVeto() {}
 
@@ -35,7 +35,7 @@ final class CommandVeto {
         Switching open = record.open();
         return open != null
                 && open.mayGoBack()
-                && (open.from().equals(colour) || open.to().equals(colour))
+                && open.from().equals(colour)
                 && !record.versions().isRejected(colour, version);
     }
 }

@@ -84,6 +84,20 @@ class CommandVetoTest {
     }
 
     @Test
+    void shouldAbortASwitchToAVersionThatCannotReadTheLiveOne() throws Exception {
+        cluster.await(
+                "green can be switched to",
+                () -> blue.check("green").get(30, SECONDS).isEmpty());
+        blue.begin(SwitchPlan.to("green").withApprovalBefore(Duration.ofHours(1), SwitchStep.SWITCH))
+                .get(30, SECONDS);
+        cluster.await("green waits", () -> green.status().reason().contains("waits for an approval"));
+
+        assertThat(submit(BLUE)).isEqualTo("blue");
+
+        cluster.await("the switch ends", () -> blue.status().step() == SwitchStep.ABORTED);
+    }
+
+    @Test
     void shouldNotLetARejectedColourBlockTheLiveOne() throws Exception {
         bake();
         green.abort("wrong prices").get(30, SECONDS);
