@@ -23,7 +23,12 @@ final class StoredSwitch {
     private final List<Step> history = new ArrayList<>();
 
     /** A line of the history. */
-    record Step(long number, SwitchStep step, String from, String to, String live, String reason) {}
+    record Step(long number, SwitchStep step, String from, String to, String live, String reason) {
+        /** Returns the words with which an instance begins its answer in this step. */
+        String headline() {
+            return live + " is live; switch to " + to + ": " + step + ", ";
+        }
+    }
 
     /** @throws IOException if the content is damaged */
     StoredSwitch(byte[] content) throws IOException {
@@ -55,8 +60,10 @@ final class StoredSwitch {
 
     static StoredSwitch read(ConfigurationStore store, String service) throws IOException {
         return new StoredSwitch(Store.answer(store.records().read("blue-green:" + service), store)
-                .orElseThrow(() -> new IOException("there is no blue-green service " + service
-                        + "; check --service, and that the instances have a colour"))
+                .orElseThrow(
+                        () -> new IOException(
+                                "there is no blue-green service " + service
+                                        + "; check --service, and that the instances have a colour. Deploy the first version without a switch"))
                 .content());
     }
 
@@ -123,11 +130,16 @@ final class StoredSwitch {
                 .withFields("generation", number("generation", 0))
                 .with("wanted", fields.getProperty("wanted.colour"))
                 .with("wantedVersion", fields.getProperty("wanted.version"));
+        List<String> rejected = Stream.of(text("versions.rejected").split(",", -1))
+                .filter(one -> !one.isEmpty())
+                .toList();
+        into.with("lastRejected", rejected.subList(Math.max(0, rejected.size() - 3), rejected.size()));
         if (shown == null) {
             return into;
         }
         into.withFields("from", shown.from)
                 .withFields("to", shown.to)
+                .withFields("toVersion", shown.number == lastNumber() ? text("switch.toVersion") : null)
                 .withFields("step", shown.step)
                 .withFields("outcome", shown.step.isLast() ? shown.step : null)
                 .withFields("reason", shown.reason);

@@ -82,7 +82,11 @@ final class SwitchCommand {
         Step last = record.last().orElse(null);
         CommandResult result = new CommandResult().with("service", service);
         if (!waits) {
-            output.print(record.describe(withAnswer(result, answer), last));
+            Step answered = record.history().stream()
+                    .filter(one -> answer.startsWith(one.headline()))
+                    .reduce((earlier, later) -> later)
+                    .orElse(last);
+            output.print(record.describe(withAnswer(result, answer), answered));
             return ExitCode.DONE;
         } else if (last == null) {
             throw new RefusedException("service " + service + " has had no switch; begin one with --to");
@@ -90,8 +94,7 @@ final class SwitchCommand {
         SwitchWait.End end = new SwitchWait(store, service, output)
                 .await(record, Math.min(beginning(record, first), last.number()), begins() ? text : last.to());
         Step step = end.step();
-        result.with(
-                "state", step.live() + " is live; switch to " + step.to() + ": " + step.step() + ", " + step.reason());
+        result.with("state", step.headline() + step.reason());
         output.print(end.record().describe(result, step));
         return isSuccess(step) ? ExitCode.DONE : ExitCode.PROBLEMS;
     }

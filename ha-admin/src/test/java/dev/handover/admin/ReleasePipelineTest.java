@@ -71,7 +71,11 @@ class ReleasePipelineTest {
             try (Child pipeline = release("bad")) {
                 assertThat(pipeline.awaitExit()).as(pipeline::output).isEqualTo(4);
                 assertThat(pipeline.output())
-                        .contains("BAKE, green is live", "ROLLED_BACK, blue is live", "more errors");
+                        .contains(
+                                "BAKE, green is live",
+                                "ROLLED_BACK, blue is live",
+                                "more errors",
+                                "lastRejected: [green:bad@");
             }
             try (Child pipeline = release("2")) {
                 pipeline.awaitLine("BAKE, green is live");

@@ -43,7 +43,7 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
     }
 
     private Finding wholeService(Signals old, Signals fresh, Duration baked) {
-        TrafficSample before = baseline();
+        TrafficSample before = baseline(old);
         TrafficSample since = sum(current.to(), InstanceReport::since);
         Finding finding = analysis.judge(before, since, baked);
         if (finding.verdict() != Verdict.FAIL || !(analysis instanceof ThresholdAnalysis)) {
@@ -70,7 +70,7 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
     /**
      * Returns the old version's traffic: in the same period if it still answers enough, otherwise before the switch.
      */
-    private TrafficSample baseline() {
+    private TrafficSample baseline(Signals old) {
         TrafficSample concurrent = sum(current.from(), InstanceReport::since);
         long enough = Math.max(
                 MIN_CONCURRENT_REQUESTS,
@@ -78,7 +78,12 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
         TrafficSample before = sum(current.from(), InstanceReport::before);
         // The new version leads, so it can cause the old one's errors. They must not excuse its own.
         boolean unharmed = concurrent.errorRate() <= before.errorRate() + 0.01;
-        return concurrent.requests() >= enough && unharmed ? concurrent : before;
+        if (concurrent.timed() < enough || !unharmed) {
+            return before;
+        }
+        return old.before().keySet().stream().anyMatch(Signals::isListener)
+                ? before.withLatenciesOf(concurrent)
+                : concurrent;
     }
 
     /** Returns how much of the bake time the reports of the new version cover. */

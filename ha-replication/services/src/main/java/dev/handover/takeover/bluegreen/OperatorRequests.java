@@ -10,6 +10,7 @@ import dev.handover.takeover.internal.SwitchRequest;
 import dev.handover.takeover.internal.SwitchRequest.State;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import org.slf4j.Logger;
@@ -88,9 +89,12 @@ final class OperatorRequests {
                 || (record.open() == null
                         && !record.live().equals(colour)
                         && !Reconciler.isNew(colour, record, conductor.evidence()))) {
+            Set<String> versions = conductor.evidence().versionsOf(colour);
             throw new SwitchRefusedException("[" + instance.service() + "] " + colour
-                    + " does not run only a new version, but "
-                    + conductor.evidence().versionsOf(colour) + "; deploy one and " + SwitchRequest.NOT_DEPLOYED);
+                    + (versions.isEmpty()
+                            ? " has no instance yet; "
+                            : " runs " + versions + ", which was live or tried before. Leave out --new, or ")
+                    + "deploy a new version and " + SwitchRequest.NOT_DEPLOYED);
         }
         return service.begin(service.plan(colour));
     }

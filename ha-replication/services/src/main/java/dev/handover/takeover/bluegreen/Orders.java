@@ -78,7 +78,7 @@ final class Orders {
                         record,
                         wanted,
                         record.versions().withStandIns(0),
-                        "return requested by " + by,
+                        "return requested through " + by,
                         evidence);
             } else if (previous != null
                     && runs(previous, plan.to(), evidence)
@@ -122,7 +122,7 @@ final class Orders {
      * @throws SwitchRefusedException if the way back is closed
      */
     static SwitchRecord goBack(String service, SwitchRecord record, String by, Evidence evidence) {
-        String why = "way back requested by " + by;
+        String why = "way back requested through " + by;
         Switching open = record.open();
         Release destination = destination(record, evidence);
         WayBack way = wayBack(record, evidence);
@@ -219,7 +219,8 @@ final class Orders {
         return asWanted || (open != null && open.isOnProbation())
                 ? ""
                 : serving + " stands in for the wanted version " + wanted
-                        + "; start that one, or keep this one with 'ha-admin switch --keep'";
+                        + ", which returns when it has been ready for a while. Start it if it does not run, or keep the"
+                        + " stand-in with 'ha-admin switch --service NAME --keep'";
     }
 
     /**
@@ -239,7 +240,7 @@ final class Orders {
             throw new SwitchRefusedException("[" + service + "] " + serving + " is already the wanted version");
         }
         Release previous = versions.wanted().colour().equals(record.live()) ? versions.previous() : versions.wanted();
-        Switching order = Switching.direct(versions.wanted(), serving, "stand-in confirmed by " + by, evidence);
+        Switching order = Switching.direct(versions.wanted(), serving, "stand-in confirmed through " + by, evidence);
         return record.with(versions.wanting(serving, previous))
                 .with(order.at(SwitchStep.COMMIT, order.reason()), evidence)
                 .with(order.at(SwitchStep.COMMITTED, order.reason()), evidence);

@@ -68,6 +68,7 @@ final class SignalAnalysis {
         names.removeIf(fresh::ignores);
         names.forEach(name -> (Signals.isJob(name) ? jobs : routes).add(name));
         all = routes.stream()
+                .filter(name -> !Signals.isListener(name))
                 .map(this::requests)
                 .reduce(new Requests(Baseline.NONE, Outcomes.NONE, Outcomes.NONE), Requests::plus);
         routes.removeAll(List.of(Signals.UNROUTED, Signals.OTHERS));
@@ -88,7 +89,7 @@ final class SignalAnalysis {
         for (String signal : signals) {
             if (failsMoreOften(signal, atEnd)) {
                 return failed("more errors in " + signal, old.before(signal).latest(), fresh.since(signal));
-            } else if (atEnd && !Signals.isJob(signal) && isRefused(signal)) {
+            } else if (atEnd && !Signals.isJob(signal) && !Signals.isListener(signal) && isRefused(signal)) {
                 return failed(
                         signal + " succeeds less often, while more requests are turned away",
                         old.before(signal).minute(),

@@ -45,6 +45,11 @@ record Signals(
         }
     }
 
+    /** Listeners move at once, and requests when the balancer notices. So the mix of both changes in a switch. */
+    static boolean isListener(String signal) {
+        return signal.startsWith("listener ");
+    }
+
     static boolean isJob(String signal) {
         return signal.startsWith(JOB);
     }

@@ -14,8 +14,8 @@ import java.time.Duration;
  * twenty is slower than the old 95th percentile by more than {@code tailFactor} and {@code slack}; or, immediately, if
  * it has more open circuit breakers. Latencies are measured to within a fifth.
  *
- * <p>Latencies are compared only if the old version had {@code minRequests}, too. With fewer than {@code minRequests},
- * the result is undecided.
+ * <p>Latencies are compared only if the old version had {@code minRequests} successes. With fewer than {@code
+ * minRequests}, the result is undecided.
  *
  * @param minRequests requests to the new version before it can pass; default 50. With 0, a service without traffic
  *     passes. Too big: a service with little traffic is never committed
@@ -73,7 +73,7 @@ public record ThresholdAnalysis(
         if (SequentialTest.isAbove(allowedErrors(before), since.errors(), since.requests())) {
             return new Finding(Verdict.FAIL, "more errors than before" + figures);
         }
-        if (before.requests() >= Math.max(1, minRequests)) {
+        if (before.timed() >= Math.max(1, minRequests)) {
             if (slower(before, since, 0.5, medianFactor)) {
                 return new Finding(Verdict.FAIL, "slower than before in the median" + figures);
             }

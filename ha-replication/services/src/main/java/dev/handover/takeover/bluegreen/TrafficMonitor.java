@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class TrafficMonitor {
     private static final long SLICE_NANOS = 250_000_000L;
     private static final int KEPT = 4 * 120;
+    private static final int NOT_TIMED = -1;
     /** Number of latencies in the second half of the bake time from which the first half is left out. */
     private static final int ENOUGH = 200;
 
@@ -62,11 +63,14 @@ public final class TrafficMonitor {
 
     private static class Counts {
         private final LongAdder errors = new LongAdder();
+        private final LongAdder messages = new LongAdder();
         private final AtomicIntegerArray latencies = new AtomicIntegerArray(TrafficSample.BUCKETS);
 
         void count(int bucket, boolean failed) {
             if (failed) {
                 errors.increment();
+            } else if (bucket == NOT_TIMED) {
+                messages.increment();
             } else {
                 latencies.incrementAndGet(bucket);
             }
@@ -74,7 +78,7 @@ public final class TrafficMonitor {
 
         TrafficSample sample(int openBreakers) {
             long failures = errors.sum();
-            long requests = failures;
+            long requests = failures + messages.sum();
             long[] counts = new long[TrafficSample.BUCKETS];
             for (int bucket = 0; bucket < counts.length; bucket++) {
                 counts[bucket] = latencies.get(bucket);
@@ -138,6 +142,7 @@ public final class TrafficMonitor {
 
     /**
      * Records the end of a request or message, for the whole service and for a signal such as {@code listener mail}.
+     * Signals that begin with {@code listener} are not timed.
      */
     public void record(String signal, long nanos, boolean failed) {
         count(signal, nanos, failed ? Outcomes.Kind.FAILED : Outcomes.Kind.SUCCEEDED);
@@ -183,11 +188,11 @@ public final class TrafficMonitor {
             return;
         }
         boolean failed = kind == Outcomes.Kind.FAILED;
-        int bucket = TrafficSample.bucket(nanos);
+        int bucket = failed || Signals.isListener(signal) ? NOT_TIMED : TrafficSample.bucket(nanos);
         if (afterMark) {
             marked.at(now - nanos).count(bucket, failed);
         }
-        if (!failed) {
+        if (bucket != NOT_TIMED) {
             early.count(bucket);
         }
         long number = number(now);

@@ -26,7 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Seeded traffic of 200 routes, three jobs and a crawler, judged every second over all signals together. */
+/**
+ * Seeded traffic of 200 routes, three jobs, a listener and a crawler, judged every second over all signals together.
+ */
 @Tag(Tier.SLOW)
 class ComparisonTest {
     private static final List<String> ROUTES =
@@ -64,7 +66,7 @@ class ComparisonTest {
     @CsvSource({
         "all 401,the service succeeds less often",
         "all to the login,the service succeeds less often",
-        "half 403,the service succeeds less often",
+        "half 403,succeeds less often",
         "route 500,more errors in GET /r40",
         "route 400,GET /r9 succeeds less often",
         "route 302,GET /r9 succeeds less often",
@@ -80,6 +82,9 @@ class ComparisonTest {
             Finding finding = trial.run();
             assertThat(finding.reason()).as("seed %d", seed).contains(reason);
             assertThat(finding.verdict()).isEqualTo(Verdict.FAIL);
+            if (defect.startsWith("all")) {
+                assertThat(finding.reason()).contains("since: 0 succeeded");
+            }
         }
     }
 
@@ -129,12 +134,14 @@ class ComparisonTest {
         final double errors;
         final double jobErrors;
         final int[] ages = new int[2];
+        final boolean consumes;
         boolean crawls = true;
         List<String> ignored = List.of();
 
         Trial(long seed, String defect, int perSecond) {
             random = new SplittableRandom(seed);
             this.defect = defect;
+            consumes = seed % 2 == 1;
             this.perSecond = perSecond;
             errors = new double[] {0, 0.001, 0.02}[random.nextInt(3)];
             jobErrors = new double[] {0.02, 0.2, 0.5, 1}[random.nextInt(4)];
@@ -166,6 +173,9 @@ class ComparisonTest {
                                     left % 3 == 0 ? ROUTES.get(random.nextInt(200)) : null,
                                     50_000,
                                     left % 3 == 1 ? 401 : 404);
+                }
+                for (int left = consumes ? 2 * perSecond : 0; left > 0; left--) {
+                    (second > 0 ? fresh : old).record("listener mail", 80_000_000, random.nextDouble() < errors);
                 }
                 runJobs(second > 0 ? fresh : old, second);
                 old.tick();

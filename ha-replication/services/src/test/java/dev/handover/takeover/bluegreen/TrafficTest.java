@@ -69,6 +69,12 @@ class TrafficTest {
     }
 
     @Test
+    void shouldPassTheRepairOfAVersionThatOnlyFailed() {
+        assertThat(verdict(ThresholdAnalysis.defaults(), sample(1000, MILLI, 1000), sample(1000, 200 * MILLI, 0)))
+                .isEqualTo(Verdict.PASS);
+    }
+
+    @Test
     void shouldKeepLatenciesToAFifth() {
         for (long nanos : new long[] {1000, 1500, 3 * MILLI, 77 * MILLI, 5 * SECOND}) {
             TrafficSample sample = sample(1, nanos, 0);
