@@ -70,4 +70,14 @@ public interface ArchiveSource {
     default @Nullable UUID storedLineage() throws IOException {
         return null;
     }
+
+/** Returns the configuration of the replica's log, also after a fault; null if it knows none. */
+    default @Nullable Configuration lastConfiguration() { return configuration(); }
+    
+    /**
+     * Has a disposable group begin a new history, because the archive has other entries of this one. Blocks.
+     *
+     * @throws IOException if the configuration store does not answer
+     */
+    default void leaveHistory(Configuration present) throws IOException {}
 }

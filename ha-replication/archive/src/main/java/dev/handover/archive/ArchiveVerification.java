@@ -84,7 +84,8 @@ public final class ArchiveVerification {
     private final VerificationKeys tried;
     private final RestoreMeter meter;
     private final List<Problem> problems = new ArrayList<>();
-    private long objects;
+    private LogSeams seams = new LogSeams(LogSeams.SUSPICIOUS);
+private long objects;
     private long bytes;
     private long undecrypted;
 
@@ -145,7 +146,7 @@ public final class ArchiveVerification {
 
     private void verify(GroupId group, UUID lineage) throws IOException {
         ArchiveHistory history = ArchiveHistory.list(store, group, lineage);
-        history.manifests().forEach(this::check);
+        seams = new LogSeams(LogSeams.SUSPICIOUS); history.manifests().forEach(this::check);
         history.snapshots().values().forEach(this::check);
         history.logs().forEach(this::check);
         new ArchiveVerificationOfNames(store, keys, group, lineage).check(problems::add);
@@ -220,12 +221,11 @@ public final class ArchiveVerification {
         }
     }
 
-    private static void readEntries(ObjectReader in) throws IOException {
+    private void readEntries(ObjectReader in) throws IOException {
         try (EntryReader entries = new EntryReader(in)) {
             LogEntry last = null;
             for (@Nullable LogEntry entry = entries.next(); entry != null; entry = entries.next()) {
-                last = entry;
-            }
+                last = entry; String seam = seams.next(entry); if (seam != null) { problems.add(new Problem(Finding.DAMAGED, in.header().encode().name().toString(), seam)); } }
             if (last != null && last.timestamp() != in.header().timeMillis()) {
                 throw new DamagedObjectException(
                         in.header().encode().name().toString(),
@@ -235,7 +235,7 @@ public final class ArchiveVerification {
         }
     }
 
-    private static void readSnapshot(Stored object, ObjectReader in) throws IOException {
+    private void readSnapshot(Stored object, ObjectReader in) throws IOException {
         SnapshotInfo info = in.header().snapshot();
         CRC32C checksum = new CRC32C();
         long length = 0;
@@ -247,6 +247,6 @@ public final class ArchiveVerification {
         if (info == null || length != info.bytes() || (int) checksum.getValue() != info.contentChecksum()) {
             throw new DamagedObjectException(
                     object.name().toString(), "its content is not the snapshot that its header describes");
-        }
+        } seams.snapshot(info.position());
     }
 }

@@ -1,5 +1,6 @@
 package dev.handover.archive;
 
+import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.GroupId;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Range;
@@ -43,6 +44,8 @@ public final class ArchivedState {
     private final RestorePoint point;
     /** The state of an earlier history that this one's log continues; null if it needs none. */
     private final @Nullable ArchivedState parent;
+
+private SnapshotPosition installed = SnapshotPosition.NONE;
 
     private ArchivedState(RestoreObjects objects, RestorePoint point, @Nullable ArchivedState parent) {
         this.parent = parent;
@@ -103,7 +106,10 @@ public final class ArchivedState {
         return point.index();
     }
 
-    /** Gives a replica what it lacks of this state, if it has the committed entries up to {@code commitIndex}. */
+    /** Returns the log time of the state's last entry, or a later one of its history. */
+public long timeMillis() { return point.timeMillis(); }
+
+/** Gives a replica what it lacks of this state, if it has the committed entries up to {@code commitIndex}. */
     public void copyTo(Target target, long commitIndex) throws IOException {
         if (commitIndex >= index()) {
             return;
@@ -111,7 +117,7 @@ public final class ArchivedState {
         long held = copyBeginning(target, commitIndex);
         List<LogEntry> batch = new ArrayList<>();
         long bytes = 0;
-        try (RestoreEntries entries = new RestoreEntries(objects, point.history(), held + 1, index())) {
+        try (RestoreEntries entries = new RestoreEntries(objects, point.history(), held + 1, index())) { entries.follow(installed);
             for (LogEntry entry = entries.next(); entry != null; entry = entries.next()) {
                 batch.add(entry);
                 bytes += entry.size();
@@ -145,7 +151,7 @@ public final class ArchivedState {
                 if (info == null) {
                     throw new DamagedObjectException(snapshot.name().toString(), "it has no snapshot");
                 }
-                target.install(info, in);
+                target.install(info, in); installed = info.position();
                 return info.position().index();
             } catch (DamagedObjectException | NoSuchFileException e) {
                 LOG.warn("An older snapshot is used than {}, and more of the log: {}", snapshot.name(), e.getMessage());

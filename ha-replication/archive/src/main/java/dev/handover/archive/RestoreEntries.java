@@ -1,5 +1,6 @@
 package dev.handover.archive;
 
+import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveName;
@@ -25,7 +26,8 @@ final class RestoreEntries implements Closeable {
     private final RestoreObjects objects;
     private final long last;
     private final Set<ArchiveName> damaged = new HashSet<>();
-    private ArchiveHistory history;
+    private final LogSeams seams = new LogSeams(LogSeams.IMPOSSIBLE);
+private ArchiveHistory history;
     private long next;
     private @Nullable EntryReader reader;
     private @Nullable ArchiveName name;
@@ -38,6 +40,9 @@ final class RestoreEntries implements Closeable {
         this.last = last;
     }
 
+/** Notes the snapshot that the entries have to continue. */
+void follow(SnapshotPosition snapshot) { seams.snapshot(snapshot); }
+
     /**
      * Returns the next entry; null after the last one.
      *
@@ -49,8 +54,7 @@ final class RestoreEntries implements Closeable {
         while (next <= last) {
             try {
                 LogEntry entry = read();
-                if (entry != null) {
-                    next++;
+                if (entry != null) { String seam = seams.next(entry); if (seam != null) { throw new RestoreFailedException(seam); } next++;
                     failures = 0;
                     return entry;
                 }

@@ -1,5 +1,6 @@
 package dev.handover.archive;
 
+import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
@@ -41,6 +42,7 @@ final class RestoreLog {
     private final UUID lineage;
     private final long epoch;
     private int featureLevel = 1;
+private SnapshotPosition base = SnapshotPosition.NONE;
 
     /**
      * Creates the log builder for one restore.
@@ -119,7 +121,7 @@ final class RestoreLog {
             meter.expect(snapshot.bytes() + bytes(point.history(), index + 1, point.index()));
             try {
                 SnapshotInfo installed = copy(log, snapshot);
-                log.reset(installed);
+                log.reset(installed); base = installed.position();
                 featureLevel = installed.featureLevel();
                 return index;
             } catch (DamagedObjectException | NoSuchFileException e) {
@@ -185,7 +187,7 @@ final class RestoreLog {
         List<LogEntry> batch = new ArrayList<>();
         long bytes = 0;
         long unsynced = 0;
-        try (RestoreEntries entries = new RestoreEntries(objects, point.history(), first, point.index())) {
+        try (RestoreEntries entries = new RestoreEntries(objects, point.history(), first, point.index())) { entries.follow(base);
             for (@Nullable LogEntry entry = entries.next(); entry != null; entry = entries.next()) {
                 batch.add(entry);
                 bytes += entry.size();

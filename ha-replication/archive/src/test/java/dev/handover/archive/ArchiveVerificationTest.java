@@ -1,5 +1,7 @@
 package dev.handover.archive;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import dev.handover.archive.internal.format.ArchiveHistory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Tier;
@@ -234,4 +236,29 @@ class ArchiveVerificationTest {
         assertThat(RestoreHistory.list(archive, RestoreTestArchive.GROUP)).hasSize(2);
         assertThat(RestoreHistory.groups(archive)).containsExactly(RestoreTestArchive.GROUP);
     }
+
+@Test
+void shouldReportAndNotRestoreALogThatContinuesWithAnotherOne() throws IOException {
+    for (long epoch : new long[] {1, 60_000_000}) {
+        RestoreTestArchive archive = new RestoreTestArchive(ArchiveKeys.none());
+        archive.log(1, 15);
+        archive.command(16, epoch);
+
+        assertThat(verify(archive, ArchiveKeys.none()).problems()).singleElement().asString().contains("mixed two histories", "--at 15");
+        try (RestoreEntries entries = new RestoreEntries(new RestoreObjects(archive, ArchiveKeys.none(), bytes -> {}),
+                ArchiveHistory.list(archive, RestoreTestArchive.GROUP, archive.lineage), 15, 16)) {
+            assertThat(entries.next().index()).isEqualTo(15);
+            assertThatThrownBy(entries::next).hasMessageContaining("mixed two histories");
+        }
+    }
+}
+
+@Test
+void shouldAcceptTheEpochsOfOneLeaderWithoutABarrier() throws IOException {
+    RestoreTestArchive archive = new RestoreTestArchive(ArchiveKeys.none());
+    archive.log(1, 15);
+    archive.command(16, 40);
+
+    assertThat(verify(archive, ArchiveKeys.none()).problems()).isEmpty();
+}
 }

@@ -54,7 +54,10 @@ final class Histories {
     /** Runs before the statement that has begun a new history is answered. */
     Consumer<GroupId> whenRestarted = group -> {};
 
-    Histories(World world, SimulatedDatabase database) {
+    /** Whether instances have started from a restored database, and could not ask their archive yet (D9). */
+boolean isRestoreUnnoticed;
+
+Histories(World world, SimulatedDatabase database) {
         this.world = world;
         this.database = database;
         database.afterStatement(() -> look(true));
@@ -108,7 +111,7 @@ final class Histories {
             boolean isMember = before.isInSync(self(instance, group));
             if (isMember
                     && couldUseDatabase(instance, group, since)
-                    && !world.platform.wasRestoredSince(instance.startedNanos)) {
+                    && !world.platform.wasRestoredSince(instance.startedNanos) && !isRestoreUnnoticed) {
                 world.simulator.fail(group + " begins a new history, although its member " + instance + " lives", null);
             }
         }

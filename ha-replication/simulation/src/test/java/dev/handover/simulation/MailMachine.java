@@ -13,7 +13,12 @@ import java.util.List;
 /** Remembers the number in each command, and puts it into its outbox. */
 final class MailMachine implements StateMachine {
 
-    final List<Long> numbers = new ArrayList<>();
+    static final long POISON = Long.MIN_VALUE;
+
+/** Whether this release throws on {@link #POISON}. */
+boolean failsOnPoison;
+
+final List<Long> numbers = new ArrayList<>();
 
     /** The epochs in which this replica began to lead. */
     final List<Long> terms = new ArrayList<>();
@@ -35,7 +40,7 @@ final class MailMachine implements StateMachine {
 
     @Override
     public byte[] apply(Command command) {
-        long id = outbox.add(command.payload());
+        if (failsOnPoison && decode(command.payload()) == POISON) { throw new IllegalStateException("poison"); } long id = outbox.add(command.payload());
         numbers.add(decode(command.payload()));
         return encode(id);
     }

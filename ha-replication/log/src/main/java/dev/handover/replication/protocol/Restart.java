@@ -109,10 +109,12 @@ final class Restart {
                     + ". Restart the instance; its liveness check fails, so a platform does that");
         }
         roles.leaveHistory();
-        if (state.log.lastIndex() > state.commitIndex) {
+        // D9: a leader keeps what it has inherited (L4), although that is not committed here yet
+long kept = leads ? Math.max(shared, state.commitIndex) : state.commitIndex;
+if (state.log.lastIndex() > kept) {
             // D4: a later leader may have replaced these entries, and given higher tokens and ids than they would get.
             // R3 does not hold across a rollback of the store, either.
-            state.log.truncateFrom(state.commitIndex + 1);
+            state.log.truncateFrom(kept + 1);
         }
         state.lineage = configuration.lineage(); // written with the epoch, which is adopted now
         state.effects.add(new Effect.HistoryChanged());

@@ -26,6 +26,7 @@ final class HistoryProgress {
 
     private final ArchivedGroup group;
     private final @Nullable UUID lineage;
+private final ContinuationProof proof;
 
     private volatile long archivedTo;
     /** Whether the store has been listed, so that {@link #archivedTo} is known. */
@@ -58,12 +59,14 @@ final class HistoryProgress {
      */
     HistoryProgress(ArchivedGroup group, @Nullable UUID lineage, long completeNanos) {
         this.group = group;
-        this.lineage = lineage;
+        this.lineage = lineage; proof = new ContinuationProof(group);
         this.completeNanos = completeNanos;
         knownNanos = completeNanos;
     }
 
-    boolean isOf(UUID other) {
+    ContinuationProof proof() { return proof; }
+
+boolean isOf(UUID other) {
         return other.equals(lineage);
     }
 

@@ -1,5 +1,6 @@
 package dev.handover.replication.internal.context;
 
+import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.replication.protocol.Effect;
 import dev.handover.replication.protocol.LogEntry;
@@ -22,6 +23,9 @@ public interface GroupExtension {
     interface Backup {
         /** Describes what it can restore; empty if nothing. Fails if it does not answer. */
         CompletableFuture<String> restorable();
+
+/** Returns the highest archived epoch of a history that goes beyond this configuration or entry; else 0. */
+CompletableFuture<Long> epochBeyond(Configuration known, long index);
     }
 
     /** What a leader does with new commands. */

@@ -167,7 +167,7 @@ public final class DisposableExtension implements NodeExtension {
         List<GroupId> members = awaitInSync.get(); // the time for closing begins after their hand-overs
         LOG.debug("[{}] has stopped as a member of {}", node.self(), members);
         ClosingDeadline deadline = new ClosingDeadline(environment);
-        groups.values().forEach(group -> group.closing.closeIfLast(deadline));
+        groups.values().forEach(group -> group.closing.closeIfLast(deadline)); for (OfGroup group : groups.values()) { if (group.lastUpload != null) { group.lastUpload.finish(deadline); } }
     }
 
     @Override
@@ -198,6 +198,9 @@ public final class DisposableExtension implements NodeExtension {
         private final GroupClosing closing;
         /** Null if the group has nothing to lose. */
         private final @Nullable LossBound bound;
+
+/** Null if the group has nothing to lose. */
+private final @Nullable UploadAfterFault lastUpload;
         /** Null unless the archive is in the database. */
         private final @Nullable RowWriter writer;
         /** Null unless the group has state, and its archive is in the database. */
@@ -215,7 +218,7 @@ public final class DisposableExtension implements NodeExtension {
                     replica, register, attempt.durability().loneLeaseNanos());
             restart = new GroupRestart(replica, register, attempt, workers, earlyNotices);
             closing = new GroupClosing(replica, registers, attempt, archive, writer);
-            bound = archive != null && attempt.hasState() ? new LossBound(replica, archive) : null;
+            bound = archive != null && attempt.hasState() ? new LossBound(replica, archive) : null; lastUpload = archive != null && attempt.hasState() ? new UploadAfterFault(replica, register, archive, workers) : null;
             ArchiveSettings table = node.options().persistence().table();
             window = archive != null && table != null && attempt.hasState()
                     ? new WriteWindow(replica, archive.progress(replica.group()), table)
@@ -246,12 +249,12 @@ public final class DisposableExtension implements NodeExtension {
                 attempt.stored(stored);
             }
             lease.read(now, begunNanos, committedNanos);
-            restart.read(now);
+            restart.read(now); if (lastUpload != null) { lastUpload.read(now); }
         }
 
         void advanceLeaseAndRestart() {
             lease.renewIfHalfUsed();
-            restart.advanceRestart();
+            restart.advanceRestart(); if (lastUpload != null) { lastUpload.advance(); }
             if (writer != null) {
                 writer.advance();
             }

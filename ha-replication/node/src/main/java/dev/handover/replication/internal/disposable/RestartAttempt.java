@@ -1,5 +1,8 @@
 package dev.handover.replication.internal.disposable;
 
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.ExecutionException;
+import dev.handover.replication.internal.context.GroupExtension;
 import dev.handover.Configuration;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchivedState;
@@ -50,7 +53,10 @@ final class RestartAttempt {
     /** A group that has committed entries for this long must have something in its archive. */
     private static final long ARCHIVED_AFTER_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
-    private final Replica replica;
+    /** A slower archive does not delay the start. Its uploader then has the proof of D9 made later. */
+private static final long OUTSIDE_SECONDS = 2;
+
+private final Replica replica;
     private final Environment environment;
     private final ConfigurationStore store;
     private final GroupRegister register;
@@ -170,7 +176,7 @@ final class RestartAttempt {
             throws IOException {
         Configuration stored = seen.configuration();
         ArchivedState primary = newest(archive, seen);
-        ArchivedState found = hasState() ? later(primary, further(seen, known, primary, begins)) : primary;
+        ArchivedState found = hasState() ? later(primary, unlessOlder(further(seen, known, primary, begins))) : primary;
         // After a rollback, the replica may have a later history than the store and the archive.
         boolean isOwnHistory = stored != null && stored.lineage().equals(known.lineage());
         if (found != null && isOwnHistory) {
@@ -225,7 +231,8 @@ final class RestartAttempt {
         }
         try {
             ArchivedState found = newest(place, seen);
-            return found == null || found.epoch() > known.epoch() ? null : found; // or the database was restored
+            // D9: after a restore of the database, that archive has later epochs, or a longer and older log
+return found == null || found.epoch() > known.epoch() || found.timeMillis() < table.timeMillis() ? null : found;
         } catch (IOException e) {
             long committed = ArchiveFeed.await(environment, CommittedPosition.read(store, replica.group()))
                     .map(CommittedPosition::index)
@@ -238,7 +245,36 @@ final class RestartAttempt {
         }
     }
 
-    private static Prefix prefixOf(ArchivedState state) {
+    /** D9: a state that ends before this replica's last commit does not continue its log, whatever its index is. */
+private @Nullable ArchivedState unlessOlder(@Nullable ArchivedState state) throws IOException {
+    return state == null || state.timeMillis() < timeOf(replica.board().commitIndex()).toEpochMilli() ? null : state;
+}
+
+/** D9: returns the epoch of what the archive beside the table has after this entry; 0 if nothing is known. */
+private long lostEpochOutside(Configuration known, long index) throws IOException {
+    GroupExtension.Backup outside = replica.extensions().backup();
+    if (outside == null || replica.node().options().persistence().further() == null) {
+        return 0;
+    }
+    try {
+        return environment.get(outside.epochBeyond(known, index), OUTSIDE_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+        LOG.debug("{} continues before the archive beside the table has answered", replica.label(), e);
+        return 0;
+    } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new IOException("the node is being closed", e);
+    }
+}
+
+private static String reason(boolean isComplete, boolean isClosed, @Nullable Instant restoredTo) {
+    if (restoredTo != null) {
+        return "restarted with the state of " + restoredTo;
+    }
+    return isClosed ? DisposableGroup.CONTINUED : isComplete ? DisposableGroup.TAKEN_OVER : "restarted";
+}
+
+private static Prefix prefixOf(ArchivedState state) {
         return new Prefix(state.lineage(), state.index());
     }
 
@@ -300,17 +336,19 @@ final class RestartAttempt {
     private void begin(State seen, Configuration known, Archived archived, Instant since, @Nullable Mark reached)
             throws IOException {
         DisposableGroup group = seen.group();
-        long index = replica.board().commitIndex();
-        boolean isReopened = group.isClosed() && index >= group.closedIndex();
-        boolean isComplete = isReopened || reached != null;
-        if (reached == null) {
+        long committed = replica.board().commitIndex();
+long index = reached == null ? committed : Math.max(committed, reached.index());
+boolean seemsComplete = reached != null || group.isClosed() && index >= group.closedIndex();
+long lostEpoch = seemsComplete ? lostEpochOutside(known, index) : 0;
+boolean isComplete = seemsComplete && lostEpoch == 0; // D9: no index is used twice in one history
+boolean isReopened = isComplete && reached == null;
+if (!isComplete || isReopened) {
             ArchiveFeed.await(environment, SkippedEntries.forgetAfter(store, replica.group(), known, index));
         }
         Notice notice = group.notice();
         long highest = notice != null && notice.isRollback()
                 ? Math.max(notice.lostEpoch(), known.epoch()) + LOST_EPOCHS
-                : known.epoch();
-        Instant restoredTo = isComplete || !hasState() ? null : timeOf(index);
+                : Math.max(lostEpoch, known.epoch()); Instant restoredTo = isComplete || !hasState() ? null : timeOf(committed);
         // The floor keeps tokens growing if the database was restored while no instance ran.
         long epoch = Math.max(highest + 1, FirstEpoch.floor(environment.now())); // D4: a higher epoch
         UUID nonce = environment.randomUuid();
@@ -322,17 +360,13 @@ final class RestartAttempt {
                 known.minInSync(),
                 featureLevel(known),
                 isComplete ? WriteThroughIds.nonceAfter(known, epoch, nonce) : nonce,
-                group.isClosed()
-                        ? DisposableGroup.CONTINUED
-                        : reached != null
-                                ? DisposableGroup.TAKEN_OVER
-                                : restoredTo == null ? "restarted" : "restarted with the state of " + restoredTo,
+                reason(isComplete, group.isClosed(), restoredTo),
                 known.leaseNanos(),
                 known.removed());
         if (restoredTo != null) {
-            report = new Report(known.lineage(), index, restoredTo, since, group.isFrozen());
+            report = new Report(known.lineage(), index, restoredTo, since, group.isFrozen() || lostEpoch > 0);
         }
-        if (reached != null && loneRows != null) { // L4: this replica may end before it has stored its own mark
+        if (isComplete && reached != null && loneRows != null) { // L4: it may end before it has stored its own mark
             ArchiveFeed.await(environment, loneRows.markProposal(next, reached).get());
         }
         Prefix base = archived.inTable();

@@ -1,5 +1,6 @@
 package dev.handover.replication.internal.extensions;
 
+import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.Registration;
 import dev.handover.archive.ArchiveSettings;
@@ -164,6 +165,9 @@ public final class ArchiveExtension implements NodeExtension {
         public CompletableFuture<String> restorable() {
             return archiver.restorable(group);
         }
+
+@Override
+public CompletableFuture<Long> epochBeyond(Configuration known, long index) { return archiver.epochBeyond(group, known, index); }
 
         /** Names the other cluster that archives in the same place, if there is one. */
         @Override

@@ -1,0 +1,95 @@
+package dev.handover.replication.internal.disposable;
+
+import java.time.Duration;
+import dev.handover.logging.Loggers;
+import org.jspecify.annotations.Nullable;
+import dev.handover.replication.register.internal.RestartRules;
+import java.util.concurrent.atomic.AtomicBoolean;
+import dev.handover.replication.internal.extensions.ArchiveExtension;
+import java.util.concurrent.RejectedExecutionException;
+import org.slf4j.Logger;
+import dev.handover.Configuration;
+import dev.handover.replication.SiteStatus.State;
+import java.util.concurrent.Executor;
+import dev.handover.replication.internal.replica.Replica;
+/**
+ * Archives the last commits of a member that has stopped itself. A command that stops one replica stops all of them, so
+ * no other uploader is left, and the next instance continues from the archive. Any thread.
+ */
+final class UploadAfterFault {
+    private static final Logger LOG = Loggers.of("dev.handover.replication");
+    private static final Duration ATTEMPT = Duration.ofSeconds(10);
+
+    /** After other faults, the log may never be readable again. */
+    private static final String LEAVES_THE_LOG_INTACT = "The application failed";
+
+    private final Replica replica;
+    private final GroupRegister register;
+    private final ArchiveExtension archive;
+    private final Executor worker;
+    private final AtomicBoolean working = new AtomicBoolean();
+    private volatile RestartRules.@Nullable State state;
+    private volatile long archivedTo;
+
+    UploadAfterFault(Replica replica, GroupRegister register, ArchiveExtension archive, Executor worker) {
+        this.replica = replica;
+        this.register = register;
+        this.archive = archive;
+        this.worker = worker;
+    }
+
+    /** Takes the result of a read; null if the register is empty. */
+    void read(RestartRules.@Nullable State now) {
+        state = now;
+        if (now != null && now.group().notice() != null && isDue() && isLogIntact()) {
+            register.offer(RestartRules.object(replica.self())); // D3: a new history would lack these commits
+        }
+        advance();
+    }
+
+    /** Begins an upload if one is due. */
+    void advance() {
+        if (isDue() && working.compareAndSet(false, true)) {
+            try {
+                worker.execute(() -> {
+                    try {
+                        upload(ATTEMPT);
+                    } finally {
+                        working.set(false);
+                    }
+                });
+            } catch (RejectedExecutionException e) {
+                LOG.debug("{} begins no upload, because the node is being closed", replica.label(), e);
+            }
+        }
+    }
+
+    /** Makes a last attempt before the node ends. Blocks. */
+    void finish(ClosingDeadline deadline) {
+        if (isDue() && isLogIntact()) {
+            upload(Duration.ofNanos(deadline.leftNanos()));
+        }
+    }
+
+    private boolean isLogIntact() {
+        return String.valueOf(replica.standing().fault()).contains(LEAVES_THE_LOG_INTACT);
+    }
+
+    /** A replica that is no longer a member has nothing that the others lack, or it has another history. */
+    private boolean isDue() {
+        RestartRules.State now = state;
+        Configuration stored = now == null ? null : now.configuration();
+        return replica.standing().fault() != null
+                && stored != null
+                && stored.isInSync(replica.self())
+                && stored.lineage().equals(replica.lineage())
+                && archivedTo < replica.board().commitIndex();
+    }
+
+    private void upload(Duration time) {
+        long index = replica.board().commitIndex();
+        if (archive.complete(replica.group(), index, time)) {
+            archivedTo = index;
+        }
+    }
+}
