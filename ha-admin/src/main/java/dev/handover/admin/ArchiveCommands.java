@@ -148,7 +148,7 @@ final class ArchiveCommands {
                                 .toList());
     }
 
-    ExitCode restore() throws IOException, RefusedException {
+    ExitCode restore() throws IOException, RefusedException { if (!arguments.has("--to") && arguments.has(Database.OPTION)) { return new TableRestoreCommand(arguments, output, in).restore(); }
         GroupId group = GroupId.of(arguments.required("--group"));
         Path directory = Path.of(arguments.required("--to"));
         if (arguments.has(Database.OPTION)) {
@@ -169,7 +169,8 @@ final class ArchiveCommands {
                     plan.firstEpoch(),
                     plan.otherSite().orElseGet(() -> advice.publishedOtherSite(store)),
                     plan.replaced().isEmpty());
-            if (isWarned || plan.replaced().isPresent()) { // otherwise no copy is known that could have more
+            if (arguments.has("--dry-run")) { output.say("Nothing was changed."); return ExitCode.DONE; }
+if (isWarned || plan.replaced().isPresent()) { // otherwise no copy is known that could have more
                 confirm(plan, store.description());
             }
             RestoreResult result = plan.carryOut(directory, new ArchiveProgress("restored", output));
@@ -239,7 +240,7 @@ final class ArchiveCommands {
         return at.matches("[0-9]{1,18}") ? restore.toIndex(Long.parseLong(at)) : restore.toTime(time(at));
     }
 
-    private static UUID lineage(String text) {
+    static UUID lineage(String text) {
         try {
             return UUID.fromString(text);
         } catch (IllegalArgumentException e) {
@@ -249,7 +250,7 @@ final class ArchiveCommands {
     }
 
     /** Parses a time in ISO 8601 or in the form of the operations page, such as 2026-12-01 10:15:00 UTC. */
-    private static Instant time(String text) {
+    static Instant time(String text) {
         String iso = text.strip().replaceFirst("(?<=[0-9]) +(?=[0-9])", "T").replaceFirst(" *(UTC|GMT)$", "Z");
         try {
             Instant time = OffsetDateTime.parse(iso).toInstant();
@@ -279,7 +280,7 @@ final class ArchiveCommands {
     }
 
     private void confirm(RestorePlan plan, StoreDescription store) throws IOException, RefusedException {
-        String given = arguments.get(CONFIRMATION);
+        String given = arguments.has(RecoverOptions.YES) ? plan.group().value() : arguments.get(CONFIRMATION);
         if (given == null) {
             plan.replaced().ifPresent(present -> output.say(replacing(present, plan, store)));
             output.say("Type the group's name to go on:");

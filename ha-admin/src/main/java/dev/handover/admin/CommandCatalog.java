@@ -413,7 +413,9 @@ final class CommandCatalog {
             new AdminCommand(
                     "recover",
                     "recovers a cluster after its voters, disks or configuration store were lost or " + "rolled back",
-                    "Stop all nodes. Run it on each host at the same time, each with its data"
+                    "Stop all nodes. For disposable instances, run it once with --database, --cluster and --archive:"
++ " it restores the groups that the database has lost. Otherwise, run it on each host at"
++ " the same time, each with its data"
                             + " directory, or once with all"
                             + " directories. It compares them with the archive and the second site,"
                             + " says what is lost, and"
@@ -462,16 +464,19 @@ final class CommandCatalog {
                     all(all(ARCHIVE, List.of(ANY_GROUP)), CLUSTER)),
             new AdminCommand(
                     "archive restore",
-                    "makes a node's data directory from an archive, when all copies are lost",
-                    "Says what is lost, and makes the group's directory. Then start that node. On all others, move the"
+                    "restores the newest or an earlier state from an archive",
+"Says what is lost. For disposable instances, it writes all groups or one into --database, and"
++ " keeps what it replaces; --store replaced restores that. With --to, it makes one group's"
++ " directory. Then start that node. On all others, move the"
                             + " group's directory away first, and keep _voter. It refuses while a node of the group runs,"
                             + " and overwrites nothing. If it was interrupted, run it again. It asks for the group's name if"
                             + " the configuration store knows the group, or if there is a second site.",
                     all(
                             all(ARCHIVE, CLUSTER),
                             List.of(
-                                    GROUP,
-                                    required("--to", DIRECTORY, "data directory of the node"),
+                                    of("--group", NAME, "name of the group; default for disposable instances: all"),
+of("--to", DIRECTORY, "data directory of the node; not for disposable instances"),
+CommandOption.flag("--dry-run", "says what would be lost, and changes nothing"), CommandOption.flag(RecoverOptions.YES, "does not ask"),
                                     SITE_LOST,
                                     of(
                                             "--at",
@@ -482,7 +487,7 @@ final class CommandCatalog {
                                             "--node",
                                             NODE,
                                             "name of the node; default: the one that has archived the state"),
-                                    of("--lineage", "ID", "history to restore from; 'archive list' shows the default"),
+                                    of("--lineage", "ID,...", "history of each group to restore; 'archive list' shows the default"),
                                     of(
                                             "--dial",
                                             ADDRESSES,

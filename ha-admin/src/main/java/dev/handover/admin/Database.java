@@ -240,7 +240,10 @@ final class Database {
         return new DatabaseArchiveStore(new JdbcSource(database.source), database.cluster, true);
     }
 
-    /** Checks the connection, and that the table can be read unless its name is empty. */
+    /** Opens the archive in the database for a restore. Its table is created if it is missing. */
+ArchiveStore archiveToWrite() { return new DatabaseArchiveStore(source, cluster); }
+
+/** Checks the connection, and that the table can be read unless its name is empty. */
     private void check(String table) throws IOException {
         try (Connection connection = connect(source);
                 Statement statement = statement(connection)) {

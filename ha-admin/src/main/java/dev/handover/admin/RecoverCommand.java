@@ -57,12 +57,11 @@ final class RecoverCommand implements Operator {
     }
 
     ExitCode recover() throws IOException, RefusedException {
-        checkHasDisks();
-        checkComplete();
+        String archive = Objects.requireNonNullElse(arguments.get(arguments.has("--archive") ? "--archive" : Archives.OPTION), "");
+if (isForDisposable(!archive.isEmpty() && !archive.equals("none"))) { return new TableRestoreCommand(arguments, output, in).recover(archive); }
+checkComplete();
         SortedMap<NodeId, Path> directories = directories();
-        RecoveryChoices choices = new RecoveryChoices(
-                Objects.requireNonNullElse(
-                        arguments.get(arguments.has("--archive") ? "--archive" : Archives.OPTION), ""),
+        RecoveryChoices choices = new RecoveryChoices(archive,
                 Objects.requireNonNullElse(arguments.get("--other-site"), ""),
                 list("--lineage").stream().map(UUID::fromString).toList(),
                 arguments.has("--node") ? NodeId.of(arguments.required("--node")) : null,
@@ -87,22 +86,18 @@ final class RecoverCommand implements Operator {
         }
     }
 
-    /** Refuses a cluster of disposable instances before it asks for directories, which they do not have. */
-    private void checkHasDisks() throws IOException, RefusedException {
-        if (!arguments.words().isEmpty() || !arguments.has(Database.OPTION) || !arguments.has("--cluster")) {
-            return;
-        }
+    /** Returns whether the command names no directory, and the database knows no group that has one. */
+private boolean isForDisposable(boolean hasArchive) throws IOException, RefusedException {
+        if (!arguments.words().isEmpty() || !arguments.has(Database.OPTION) || !hasArchive && !arguments.has("--cluster")) { return false; }
         try (ConfigurationStore store = Store.connectForRecovery(arguments)) {
             List<GroupId> groups = Store.answer(store.groups(), store);
             for (GroupId group : groups) {
-                if (!Store.answer(GroupKind.isDisposable(store, group), store)) {
-                    return;
-                }
+                if (!Store.answer(GroupKind.isDisposable(store, group), store)) { return false; }
             }
-            if (!groups.isEmpty()) {
+            if (!groups.isEmpty() && !hasArchive) {
                 throw new RefusedException(
                         "the groups " + groups + " have no data directories. " + RecoverLine.DISPOSABLE);
-            }
+            } return hasArchive;
         }
     }
 
@@ -123,7 +118,8 @@ final class RecoverCommand implements Operator {
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(String.join(". ", problems) + ". For example: ha-admin recover"
                     + " a=/var/lib/orders --voters a=host1:7101,b=host2:7101,c=host3:7101. If the directories of nodes"
-                    + " are lost, add them as in --lost b,c");
+                    + " are lost, add them as in --lost b,c. Disposable instances need only --database, --cluster and"
++ " --archive");
         }
     }
 

@@ -226,7 +226,7 @@ final class Hosts implements AutoCloseable {
     /** Returns a command for node a, as the manual has it. */
     List<String> command(String... name) throws IOException {
         if (store == Kind.VOTERS && name[0].equals("recover")) {
-            String[] words = PageCommand.of("operations/runbook.md", "recover a=")
+            String[] words = PageCommand.of("operations/disks.md", "recover a=")
                     .local("a=/var/lib/orders", "a=" + data("a"), "a=host1:7101,b=host2:7101,c=host3:7101", voters);
             return Stream.concat(Stream.of(words), Stream.of("--node-cluster", CLUSTER))
                     .collect(Collectors.toCollection(ArrayList::new));

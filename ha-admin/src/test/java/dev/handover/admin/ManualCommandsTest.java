@@ -42,7 +42,7 @@ class ManualCommandsTest {
     @Test
     void shouldKnowTheOptionsThatTheRunbookNamesWithoutACommand() throws IOException {
         List<String> named = OPTION_IN_A_SENTENCE
-                .matcher(ProjectFiles.page("operations/runbook.md"))
+                .matcher(ProjectFiles.page("operations/runbook.md") + ProjectFiles.page("operations/disks.md"))
                 .results()
                 .map(option -> option.group(1))
                 .filter(option -> !option.equals("--new-store")) // of the witness

@@ -79,7 +79,7 @@ class ManualShellLinesTest {
         openLog().close();
 
         Program.Result result = shell("ha-admin() { \"$JAVA\" " + AdminMain.class.getName() + " \"$@\"; }\n"
-                        + line("runbook.md", "mkdir look "))
+                        + line("disks.md", "mkdir look "))
                 .env("JAVA", Program.JAVA)
                 .env("CLASSPATH", System.getProperty("java.class.path"))
                 .run();

@@ -157,7 +157,7 @@ class VoterCommandsTest {
         Ran needless = admin("force-recover", directoryOfGroup, "--yes-i-lose-data=g");
         assertThat(needless.code()).isEqualTo(Admin.REFUSED);
         assertThat(needless.err()).contains("is in the in-sync set");
-        done(PageCommand.of(RUNBOOK, "log verify").local("COPY/GROUP", directoryOfGroup));
+        done(PageCommand.of("operations/disks.md", "log verify").local("COPY/GROUP", directoryOfGroup));
         done(PageCommand.of(RUNBOOK, "log dump DIRECTORY").local("DIRECTORY", directoryOfGroup, "…", "2"));
         Files.move(data.resolve("g"), directory.resolve("lost"));
         for (String command : List.of("archive list", "archive verify")) {

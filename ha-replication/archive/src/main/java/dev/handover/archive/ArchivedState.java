@@ -1,5 +1,7 @@
 package dev.handover.archive;
 
+import java.util.function.Consumer;
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.GroupId;
 import dev.handover.archive.internal.format.ArchiveHistory;
@@ -27,6 +29,9 @@ import org.slf4j.Logger;
  * @hidden
  */
 public final class ArchivedState {
+/** Is in the reason of the first configuration of a restored group. */
+public static final String RESTORED = "restored from the archive";
+
     private static final Logger LOG = Loggers.of(ArchivedState.class);
     private static final int BATCH_ENTRIES = 4096;
     private static final int BATCH_BYTES = 1 << 20;
@@ -86,7 +91,32 @@ private SnapshotPosition installed = SnapshotPosition.NONE;
         return point == null || point.index() == 0 ? null : new ArchivedState(objects, point, null);
     }
 
-    /** Returns the beginning of this state that one history has alone, which is all that earlier releases can read. */
+    /** Gives an empty target the state of a plan, and reports the progress about twice a second. */
+public static void copy(RestorePlan plan, Target target, Environment environment, Consumer<RestoreProgress> progress) throws IOException {
+RestoreMeter meter = new RestoreMeter(environment, progress);
+meter.expect(plan.bytes());
+new ArchivedState(plan.objects(meter::read), plan.point(), null).copyTo(target, 0);
+meter.restored(plan.point().index());
+meter.done(); }
+
+/** Returns whether a group has never had more than leaders, as that of a job. False if that cannot be read. */
+public static boolean hasOnlyBarriers(ArchiveSettings archive, GroupId group) throws IOException {
+ArchiveStore store = ArchiveStores.timeLimited(archive.store());
+RestoreObjects objects = new RestoreObjects(store, archive.keys(), bytes -> {});
+for (ArchiveHistory history : objects.retries().call(() -> ArchiveHistory.list(store, group))) {
+  if (!history.snapshots().isEmpty()) { return false; }
+  try (RestoreEntries entries = new RestoreEntries(objects, history, 1, history.archivedTo())) {
+    for (LogEntry entry = entries.next(); entry != null; entry = entries.next()) {
+      if (entry.kind() != LogEntry.Kind.BARRIER) { return false; } }
+  } catch (RestoreFailedException e) {
+    LOG.debug("Group {} counts as one with state; its restore reports what is missing", group, e);
+    return false; } }
+return true; }
+
+/** Returns whether reading a state has failed for its objects, so that another attempt would fail, too. */
+public static boolean isDamage(IOException failure) { return failure instanceof RestoreFailedException || failure instanceof DamagedObjectException; }
+
+/** Returns the beginning of this state that one history has alone, which is all that earlier releases can read. */
     public ArchivedState root() {
         return parent == null ? this : parent.root();
     }

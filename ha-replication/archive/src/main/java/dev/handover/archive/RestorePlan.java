@@ -1,5 +1,6 @@
 package dev.handover.archive;
 
+import java.util.function.LongConsumer;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -27,7 +28,7 @@ import java.util.function.Consumer;
  */
 public final class RestorePlan {
     /** Prefix of the reason in the first configuration of a restored group. */
-    static final String RESTORED = "restored from the archive";
+    static final String RESTORED = ArchivedState.RESTORED;
 
     private final Restore restore;
     private final RestorePoint point;
@@ -129,7 +130,11 @@ public final class RestorePlan {
         }
     }
 
-    /** Returns how many bytes have to be read from the archive. */
+    RestorePoint point() { return point; }
+
+RestoreObjects objects(LongConsumer progress) { return restore.objects(progress); }
+
+/** Returns how many bytes have to be read from the archive. */
     public long bytes() {
         return RestoreLog.bytes(point);
     }

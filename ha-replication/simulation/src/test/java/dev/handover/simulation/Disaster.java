@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A disaster, and "Recover" of docs/operations/runbook.md. The command is interrupted, nodes are started too early, and
+ * A disaster, and "Recover" of docs/operations/disks.md. The command is interrupted, nodes are started too early, and
  * nodes that were declared lost return with their old disks. Only what the best source lacks may be lost.
  */
 final class Disaster implements Procedure {

@@ -19,14 +19,17 @@ class DisposableDisastersTest {
     @Test
     void shouldLoseNothingToAPoisonCommand() { run(PoisonCommand::new); }
 
-    private static void run(Supplier<Procedure> procedure) {
+    @Test
+void shouldRestoreIntoTheDatabase() { run(RestoreIntoDatabase::new); }
+
+private static void run(Supplier<Procedure> procedure) {
         SeedRange seeds = SeedRange.of("disasters.seeds", 4, 12, 200);
         List<String> failures = new ArrayList<>();
         for (long number = seeds.offset(); number < seeds.end(); number++) {
             long seed = -1 - 2 * number; // odd seeds have disposable instances
             Runs.Result result = Runs.run(seed, new World(seed, procedure.get(), Plan::withoutFaults));
             if (result.failure() != null) {
-                failures.add(result.headline() + "; see " + result.write() + "\n");
+                failures.add(result.headline() + "; see " + result.write());
             }
         }
         assertThat(failures).isEmpty();

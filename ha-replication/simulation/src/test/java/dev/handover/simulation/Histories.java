@@ -57,10 +57,12 @@ final class Histories {
     /** Whether instances have started from a restored database, and could not ask their archive yet (D9). */
 boolean isRestoreUnnoticed;
 
+Runnable afterStatement = () -> {};
+
 Histories(World world, SimulatedDatabase database) {
         this.world = world;
         this.database = database;
-        database.afterStatement(() -> look(true));
+        database.afterStatement(() -> { look(true); afterStatement.run(); });
     }
 
     /** Notes that the database has gone back. */

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Most copies are lost, but not the votes: "The last copy" and "Restore a backup" of docs/operations/runbook.md. */
+/** Most copies are lost, but not the votes: "The last copy" and "Restore a backup" of docs/operations/disks.md. */
 @SuppressWarnings("try") // periods and witnesses only have to be closed
 final class LostCopies implements Procedure {
 

@@ -105,7 +105,7 @@ final class Outages {
         new Shell(world, machine).run(session -> Files.createDirectories(session.data.resolve("lost+found")));
     }
 
-    /** "Give up a copy" of docs/operations/runbook.md, for a node that is stopped. */
+    /** "Give up a copy" of docs/operations/disks.md, for a node that is stopped. */
     static void giveUpCopy(World world, Machine machine, GroupId group) {
         world.note(machine + " gives up its copy of " + group);
         machine.disk.deleteRecursively(Machine.DATA + "/" + group);

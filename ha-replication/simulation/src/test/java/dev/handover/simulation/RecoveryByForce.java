@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** "The last copy" of docs/operations/runbook.md, steps 2 to 4, while all nodes are stopped and witnesses run. */
+/** "The last copy" of docs/operations/disks.md, steps 2 to 4, while all nodes are stopped and witnesses run. */
 final class RecoveryByForce {
 
     private record Copy(Machine machine, long lastEpoch, long lastIndex) {}

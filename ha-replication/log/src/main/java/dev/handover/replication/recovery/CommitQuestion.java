@@ -1,5 +1,6 @@
 package dev.handover.replication.recovery;
 
+import dev.handover.replication.register.internal.PolledRegisters;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.Registration;
@@ -50,7 +51,10 @@ public record CommitQuestion(UUID id, GroupId group) {
     /** A question may be lost: another tool may have asked at the same time, or the leader was just replaced. */
     private static final Duration REPEATED = Duration.ofSeconds(1);
 
-    private static final Duration CONFLICT_PAUSE = Duration.ofMillis(20);
+    /** The same for a store that is polled: the leader finds the question, and then the tool finds the answer. */
+private static final Duration REPEATED_IF_POLLED = Duration.ofSeconds(6);
+
+private static final Duration CONFLICT_PAUSE = Duration.ofMillis(20);
 
     /**
      * What is known about the committed entries of a group.
@@ -120,9 +124,8 @@ public record CommitQuestion(UUID id, GroupId group) {
                         noted(store, group, timeout),
                         "no running node of the group is known to the configuration store");
             }
-            RecordStore records = store.records();
-            for (long left = timeout.toNanos(); left > 0; left = end - environment.nanoTime()) {
-                Duration turn = Duration.ofNanos(Math.min(left, REPEATED.toNanos()));
+            RecordStore records = store.records(); Duration repeated = store instanceof PolledRegisters.Holder ? REPEATED_IF_POLLED : REPEATED; for (long left = timeout.toNanos(); left > 0; left = end - environment.nanoTime()) {
+                Duration turn = Duration.ofNanos(Math.min(left, repeated.toNanos()));
                 Optional<CommittedPosition> answer =
                         new CommitQuestion(environment.randomUuid(), group).ask(environment, records, turn);
                 // Another leader may have committed more if the configuration has changed meanwhile.

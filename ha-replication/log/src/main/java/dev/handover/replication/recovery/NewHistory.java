@@ -45,8 +45,7 @@ public final class NewHistory {
             List<InetSocketAddress> stopped,
             Duration timeout,
             @Nullable VersionedConfiguration found,
-            @Nullable CommittedPosition committed)
-            throws RecoveryRefusedException {
+            @Nullable CommittedPosition committed, boolean checksNodes) throws RecoveryRefusedException {
         this.environment = Environment.ofHolder(store);
         this.group = group;
         this.store = store;
@@ -55,8 +54,7 @@ public final class NewHistory {
         this.found = found;
         this.committed = committed;
         this.stopped = List.copyOf(stopped);
-        checkNothingRuns();
-        warning = checkFormerLeader();
+        if (checksNodes) { checkNothingRuns(); } warning = checksNodes ? checkFormerLeader() : null;
     }
 
     /**
@@ -86,15 +84,26 @@ public final class NewHistory {
             List<InetSocketAddress> stopped,
             Duration timeout)
             throws RecoveryRefusedException {
-        Environment environment = Environment.ofHolder(store);
-        ForcedRecovery.checkHasDirectories(environment, store, group, timeout);
+        ForcedRecovery.checkHasDirectories(Environment.ofHolder(store), store, group, timeout);
+return read(group, store, others, stopped, timeout, true); }
+
+    /**
+     * Internal: reads what a restore into the database needs. Its caller checks the nodes, and makes the change.
+     *
+     * @hidden
+     */
+public static NewHistory ofDisposable(GroupId group, ConfigurationStore store, Duration timeout) throws RecoveryRefusedException {
+return read(group, store, List.of(), List.of(), timeout, false); }
+
+private static NewHistory read(GroupId group, ConfigurationStore store, List<InetSocketAddress> others, List<InetSocketAddress> stopped, Duration timeout, boolean checksNodes) throws RecoveryRefusedException {
+Environment environment = Environment.ofHolder(store);
         VersionedConfiguration found = ForcedRecovery.answer(
                         environment, store.read(group), timeout, "read the configuration")
                 .orElse(null);
         CommittedPosition committed = ForcedRecovery.answer(
                         environment, CommittedPosition.read(store, group), timeout, "tell what was committed")
                 .orElse(null);
-        return new NewHistory(group, store, others, stopped, timeout, found, committed);
+        return new NewHistory(group, store, others, stopped, timeout, found, committed, checksNodes);
     }
 
     private @Nullable String checkFormerLeader() throws RecoveryRefusedException {

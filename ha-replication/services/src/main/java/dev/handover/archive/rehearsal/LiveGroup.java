@@ -1,5 +1,6 @@
 package dev.handover.archive.rehearsal;
 
+import dev.handover.replication.register.internal.PolledRegisters;
 import dev.handover.GroupId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /** The live group of a rehearsal, which is asked what it has acknowledged. Not thread-safe. */
 final class LiveGroup {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+/** Allows for a second question through a database. */
+private static final Duration POLLED_TIMEOUT = Duration.ofSeconds(12);
 
     private final Environment environment;
     private final @Nullable ConfigurationStore store;
@@ -48,7 +52,7 @@ final class LiveGroup {
         }
         long begun = environment.nanoTime();
         try {
-            CommitQuestion.Answer answer = CommitQuestion.ask(store, group, TIMEOUT);
+            CommitQuestion.Answer answer = CommitQuestion.ask(store, group, store instanceof PolledRegisters.Holder ? POLLED_TIMEOUT : TIMEOUT);
             committed = answer.committed();
             unknown = answer.unanswered();
             answered = true;

@@ -1,5 +1,11 @@
 package dev.handover.archive.rehearsal;
 
+import dev.handover.shared.SharedCleanup;
+import dev.handover.archive.ArchiveSettings;
+import dev.handover.replication.register.internal.GroupKind;
+import dev.handover.archive.FileArchiveStore;
+import dev.handover.replication.internal.recover.WantedState;
+import dev.handover.replication.internal.recover.RestoredHistory;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.archive.ArchiveKeys;
@@ -171,7 +177,7 @@ public final class Rehearsal {
         long begun = environment.nanoTime();
         // The group is asked after the newest state was found: what is acknowledged but not archived by then would be
         // lost.
-        Restored newest = restore(choice, asked::ask);
+        ConfigurationStore store = live; Restored newest = store != null && isDisposable(store) ? restoreDisposable(store, asked::ask) : restore(archive, choice, asked::ask);
         Duration recovery = Duration.ofNanos(newest.servedNanos - begun).minus(asked.waited());
         Comparison comparison = compare(choice, history == null ? 0 : history.comparable(), newest.digest);
         LiveGroup.Loss loss = asked.loss(newest.lineage, newest.index, newest.time);
@@ -240,9 +246,9 @@ public final class Rehearsal {
             return new Comparison(
                     0, "the archive has no snapshot yet whose state can also be reached by applying the log");
         }
-        OptionalLong kept = restore(choice.andThen(restore -> restore.toIndex(index)), () -> {}).digest;
+        OptionalLong kept = restore(archive, choice.andThen(restore -> restore.toIndex(index)), () -> {}).digest;
         OptionalLong replayed =
-                restore(choice.andThen(restore -> restore.toIndex(index).replayed()), () -> {}).digest;
+                restore(archive, choice.andThen(restore -> restore.toIndex(index).replayed()), () -> {}).digest;
         if (!kept.equals(replayed)) {
             throw new IOException("the restored state of group " + group + " differs from the live one: after entry "
                     + index + " the log leads to the digest " + replayed + ", and the snapshot of the live state has "
@@ -263,14 +269,14 @@ public final class Rehearsal {
      *
      * @param found called when the state was found in the archive
      */
-    private Restored restore(Consumer<Restore> choice, Runnable found) throws IOException, RestoreRefusedException {
+    private Restored restore(ArchiveStore source, Consumer<Restore> choice, Runnable found) throws IOException, RestoreRefusedException {
         Path temporary = createPrivateDirectory(parent());
         try (PrivateStore store = new PrivateStore(environment())) {
-            Restore restore = Restore.from(archive, group).keys(keys).node(NODE);
+            Restore restore = Restore.from(source, group).keys(keys).node(NODE);
             choice.accept(restore);
             RestorePlan plan = restore.plan(store, List.of());
             found.run();
-            plan.carryOut(temporary, progress);
+            plan.carryOut(temporary, source.equals(archive) ? progress : copied -> {});
             StateMachine machine = machines.get();
             try (HaNode node = HaNode.builder(NODE)
                     .configurationStore(store)
@@ -290,7 +296,22 @@ public final class Rehearsal {
         }
     }
 
-    private Path parent() {
+    private boolean isDisposable(ConfigurationStore store) {
+try { return answer(GroupKind.isDisposable(store, group), Duration.ofSeconds(10), "the configuration store"); }
+catch (IOException e) { LOG.warn("Group {} is rehearsed as one with data directories: {}", group, e.getMessage()); return false; } }
+
+/** Chooses and writes the new history as {@code ha-admin} does, with a directory in place of the table. */
+private Restored restoreDisposable(ConfigurationStore store, Runnable found) throws IOException, RestoreRefusedException {
+RestorePlan plan = WantedState.newest(ArchiveSettings.of(archive).withKeys(keys)).plan(group, store);
+found.run();
+Path temporary = createPrivateDirectory(parent());
+try (ArchiveStore scratch = FileArchiveStore.open(temporary)) {
+ RestoredHistory.write(plan, plan.firstEpoch().epoch(), scratch, new SharedCleanup(), environment(), progress);
+ Restored started = restore(scratch, restore -> restore.keys(ArchiveKeys.none()), () -> {});
+ return new Restored(plan.lineage(), plan.loss().index(), plan.loss().time(), started.servedNanos, started.digest);
+} finally { delete(temporary); } }
+
+private Path parent() {
         return directory == null ? systemTemporary() : directory;
     }
 

@@ -202,10 +202,7 @@ public final class RestartRules {
             } else if (notice != null && notice.lostEpoch() >= next.epoch()) {
                 return null;
             }
-            byte[] plain = group.plain().length == 0 ? null : group.plain();
-            Register inner = new Register(Register.NONE.ballot(), Register.NONE.process(), 0, 0, plain);
-            byte[] changed =
-                    GroupRecord.compareAndSet(now.version(), next).apply(inner).content();
+            byte[] changed = recordWith(now, next);
             return changed == null
                     ? null
                     : new DisposableGroup(
@@ -213,7 +210,31 @@ public final class RestartRules {
         });
     }
 
-    private static RegisterChange<Boolean> change(BiFunction<State, DisposableGroup, @Nullable DisposableGroup> rule) {
+    /**
+     * D10: returns the change that gives the group a history which a tool has archived, if the register is still as it
+     * was seen. The next replica continues from it by D5 if it is closed, and otherwise by D4.
+     *
+     * @param seen null for an empty register, whose lease the first node then raises to its own
+     * @param next has a leader that does not exist
+     */
+public static RegisterChange<Boolean> restore(@Nullable State seen, Configuration next, long index, boolean isClosed, long nowMillis) {
+return present -> {
+ State found = State.of(present);
+ if (found != null && next.equals(found.configuration())) {
+   return Decision.keep(true); // proposed again after a lost answer
+ } else if (seen == null ? present.content() != null : found == null || !found.isSameWait(seen)) {
+   return store(null); }
+ State now = found != null ? found : new State(DisposableGroup.created(1, nowMillis), null);
+ DisposableGroup group = now.group();
+ return store(new DisposableGroup(Objects.requireNonNull(recordWith(now, next), "record"), group.leaseNanos(), group.createdMillis(), group.number(), null, isClosed ? index : 0, null, new Prefix(next.lineage(), index)));
+}; }
+
+private static byte @Nullable [] recordWith(State now, Configuration next) {
+byte[] plain = now.group().plain().length == 0 ? null : now.group().plain();
+Register inner = new Register(Register.NONE.ballot(), Register.NONE.process(), 0, 0, plain);
+return GroupRecord.compareAndSet(now.version(), next).apply(inner).content(); }
+
+private static RegisterChange<Boolean> change(BiFunction<State, DisposableGroup, @Nullable DisposableGroup> rule) {
         return present -> {
             State now = State.of(present);
             return store(now == null ? null : rule.apply(now, now.group()));

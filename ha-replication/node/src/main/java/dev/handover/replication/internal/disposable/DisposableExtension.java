@@ -102,7 +102,8 @@ public final class DisposableExtension implements NodeExtension {
             LOG.warn(
                     "[{}] the archive {} replaces the database's table, so no write waits for a copy outside the"
                             + " instances. Even if the only instance is killed, acknowledged writes can be lost, and"
-                            + " the next one waits for the store lease. Keep both with archiveBesideTable"
+                            + " the next one waits for the store lease. This is deprecated, and a restore needs the"
++ " table. Keep both with archiveBesideTable"
                             + " (handover.archive.beside-table=true); see docs/operations/losses.md",
                     node.self(),
                     outside.store().location());

@@ -319,7 +319,9 @@ private static Prefix prefixOf(ArchivedState state) {
     private IOException missing(String what) {
         return new IOException("the archive "
                 + (archive == null ? "" : archive.store().location() + " ")
-                + "is incomplete: " + what + ". Give the instances the archive that the earlier ones had. To start"
+                + "is incomplete: " + what + ". Give the instances the archive that the earlier ones had. After a"
++ " restore, they need the table (handover.archive.beside-table=true). If the table has lost rows, stop"
++ " them and run 'ha-admin recover' with --archive. To start"
                 + " without the state, stop them and run 'ha-admin group forget " + replica.group() + " "
                 + store.adminOptions() + "'");
     }

@@ -64,7 +64,10 @@ public final class JobLocks {
     /** Runs that have ended, and whose entries may not have been removed. Guarded by itself. */
     private final Set<String> abandoned = new LinkedHashSet<>();
 
-    public JobLocks(SharedState shared) {
+    /** Returns whether this entry of a map says that a run holds a lock. */
+public static boolean isHeldBy(String map, String key) { return map.startsWith(MAP_PREFIX) && !key.startsWith(LEAST); }
+
+public JobLocks(SharedState shared) {
         this.shared = shared;
         SharedAccess access = SharedAccess.of(shared);
         access.reserveFor(MAP_PREFIX);

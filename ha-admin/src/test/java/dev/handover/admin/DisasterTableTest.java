@@ -1,0 +1,194 @@
+package dev.handover.admin;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.io.TempDir;
+import java.sql.SQLException;
+import dev.handover.replication.storage.StorageOptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterEach;
+import java.sql.DriverManager;
+import dev.handover.Await;
+import org.junit.jupiter.api.Tag;
+import dev.handover.archive.ArchiveSettings;
+import dev.handover.archive.ArchiveStores;
+import java.util.UUID;
+import dev.handover.shared.internal.adapters.SessionKeys;
+import javax.sql.DataSource;
+import dev.handover.replication.HaNode;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.Properties;
+import java.sql.Statement;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.ValueSource;
+import dev.handover.replication.database.DatabaseStore;
+import org.junit.jupiter.api.Timeout;
+import dev.handover.shared.SharedState;
+import org.junit.jupiter.api.AfterAll;
+import dev.handover.harness.PostgresServer;
+import dev.handover.archive.ArchiveStore;
+import dev.handover.shared.SharedMap;
+import java.io.IOException;
+import java.util.List;
+import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import org.junit.jupiter.api.BeforeAll;
+import java.time.Instant;
+import dev.handover.netty.NettyTransport;
+import dev.handover.Tier;
+import dev.handover.replication.ReplicatedLog;
+import dev.handover.GroupId;
+import java.nio.file.Path;
+import dev.handover.archive.rehearsal.Rehearsal;
+import java.time.Duration;
+import dev.handover.replication.typed.Codec;
+/**
+ * Types the restores of the runbook's first table, on a real PostgreSQL. {@link PostgresCommandsTest} types its other
+ * commands.
+ */
+@Timeout(180)
+@Tag(Tier.SYSTEM)
+class DisasterTableTest {
+    private static final GroupId SHARED = GroupId.of("shared");
+    private static final String EARLIER = "archive restore --store s3:";
+    private static final String UNDO = "archive restore --store replaced";
+    private static final String LOST = "recover --archive";
+    private static final List<String> REMOVED = List.of(SessionKeys.SESSIONS, SessionKeys.PRINCIPALS, "handover.jobs/bills");
+
+    private static PostgresServer server;
+
+    @TempDir Path directory;
+
+    private String url;
+    private String backup;
+    private Instant time = Instant.EPOCH;
+    private HaNode node;
+
+    @BeforeAll
+    static void startServer(@TempDir Path files) throws IOException { server = new PostgresServer(files); }
+
+    @AfterAll
+    static void stopServer() { server.close(); }
+
+    @BeforeEach
+    void createPlaces() throws Exception {
+        useNewDatabase();
+        backup = "file:" + Files.createDirectory(directory.resolve("backup"));
+    }
+
+    @AfterEach
+    void stop() { if (node != null) { node.close(); } }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReturnToAnEarlierStateAndBack(boolean hasSnapshot) throws Exception {
+        SharedState before = start();
+        before.map("prices").put("tea", "3");
+        before.counter("bills").add(5);
+        REMOVED.forEach(map -> before.map(map).put("lock", "x"));
+        cache(before).put("tea", "stale");
+        long token = before.lock("bills", Await.LIMIT).token();
+        if (hasSnapshot) { // a new archive begins with it
+            Await.get(node.log(SHARED).orElseThrow().snapshot());
+            stop();
+            backup = "file:" + Files.createDirectory(directory.resolve("second"));
+        }
+        SharedState running = hasSnapshot ? start() : before;
+        running.lock("mails", Await.LIMIT);
+        time = Instant.now().plusMillis(500); // the log's time is an estimate
+        Await.until("that time has passed", () -> Instant.now().isAfter(time.plusMillis(500)));
+        running.map("prices").clear();
+        running.counter("bills").add(1);
+        awaitArchive();
+        assertThat(type(EARLIER, "yes", Admin.REFUSED)).contains("still run");
+        stop();
+
+        assertThat(type(EARLIER, "no", Admin.REFUSED)).contains("is lost: at least");
+        assertThat(type(LOST, "yes", Admin.REFUSED)).contains("no recovery is needed");
+        type(EARLIER, "yes", Admin.OK);
+        type(EARLIER, "yes", Admin.OK);
+        SharedState restored = start();
+        assertThat(restored.map("prices").get("tea")).isEqualTo("3");
+        assertThat(restored.counter("bills").get()).isEqualTo(5);
+        assertThat(REMOVED).allSatisfy(map -> assertThat(restored.map(map).get("lock")).isNull());
+        assertThat(cache(restored).get("tea")).isNull();
+        assertThat(restored.tryLock("mails", Duration.ZERO).token()).isGreaterThan(token);
+        stop();
+
+        type(UNDO, "shared", Admin.OK);
+        assertThat(start().counter("bills").get()).isEqualTo(6);
+    }
+
+    @Test
+    void shouldRecoverALostDatabase() throws Exception {
+        SharedState before = start();
+        before.map("prices").put("tea", "3");
+        long token = before.lock("bills", Await.LIMIT).token();
+        awaitArchive();
+        stop();
+        useNewDatabase();
+        ReplicatedLog refused = startNode().join(SHARED, SharedState.stateMachine());
+        Await.until("the replica stops", () -> refused.status().fault() != null);
+        assertThat(refused.status().fault()).contains("'ha-admin recover --database", "--archive " + backup + "'");
+        stop();
+
+        type(LOST, "yes", Admin.OK);
+        assertThat(type(LOST, "yes", Admin.REFUSED)).contains("no recovery is needed");
+        SharedState recovered = start();
+        assertThat(recovered.map("prices").get("tea")).isEqualTo("3");
+        assertThat(recovered.lock("bills", Await.LIMIT).token()).isGreaterThan(token);
+    }
+
+    @Test
+    void shouldRehearseOnlyWhatCanBeRestored() throws Exception {
+        start().map("prices").put("tea", "3");
+        awaitArchive();
+        try (ArchiveStore archive = ArchiveStores.open(backup); DatabaseStore live = new DatabaseStore(source(), "orders")) {
+            Rehearsal rehearsal = Rehearsal.of(archive, SHARED, SharedState::stateMachine).directory(directory).live(live);
+            assertThat(rehearsal.run().lossUnknown()).isEmpty();
+
+            stop();
+            time = Instant.now();
+            type(EARLIER, "yes", Admin.OK);
+            backup = "file:" + Files.createDirectory(directory.resolve("elsewhere"));
+            start().map("prices").put("tea", "4");
+            assertThatThrownBy(rehearsal::run).hasMessageContaining("nothing of the present history");
+        }
+    }
+
+    private String type(String begin, String answer, int code) throws IOException {
+        Ran ran = Ran.command(answer + "\n", PageCommand.of("operations/runbook.md", begin).local("s3://backup/orders", backup, "JDBC_URL", url, "2026-12-01T10:15Z", time.toString()));
+        assertThat(ran.code()).as(ran.out() + ran.err()).isEqualTo(code);
+        return ran.out() + ran.err();
+    }
+
+    private static SharedMap<String, String> cache(SharedState shared) { return shared.cache("pages", new Codec<String>() {
+@Override public byte[] encode(String text) { return text.getBytes(StandardCharsets.UTF_8); }
+
+@Override public String decode(byte[] bytes) { return new String(bytes, StandardCharsets.UTF_8); } }, 1 << 20); }
+
+    private void awaitArchive() {
+        long committed = node.status(SHARED).orElseThrow().commitIndex();
+        Await.until("all is archived", () -> node.archiveStatus(SHARED).orElseThrow().archivedIndex() >= committed);
+    }
+
+    private SharedState start() throws Exception { return SharedState.join(startNode()); }
+
+    private HaNode startNode() throws Exception {
+        node = HaNode.builder().temporaryDirectory(directory).database(source(), "orders").storeLease(Duration.ofSeconds(5))
+            .archive(ArchiveSettings.of(ArchiveStores.open(backup))).archiveBesideTable(true)
+            .transport(NettyTransport.listen("127.0.0.1", 0)).storage(new StorageOptions(1 << 20, 0)).start();
+        return node;
+    }
+
+    private DataSource source() throws SQLException { return new DriverSource(DriverManager.getDriver(url), url, new Properties()); }
+
+    private void useNewDatabase() throws SQLException {
+        String name = "d" + UUID.randomUUID().toString().replace("-", "");
+        try (Connection connection = DriverManager.getConnection(server.url()); Statement statement = connection.createStatement()) {
+            statement.execute("CREATE DATABASE " + name);
+        }
+        url = server.url().replace("/postgres?", "/" + name + "?");
+    }
+}
