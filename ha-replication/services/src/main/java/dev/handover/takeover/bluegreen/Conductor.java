@@ -1,5 +1,7 @@
 package dev.handover.takeover.bluegreen;
 
+import java.time.Instant;
+import dev.handover.replication.recovery.FirstEpoch;
 import dev.handover.OutcomeUnknownException;
 import dev.handover.Role;
 import dev.handover.coordination.RecordOutcome;
@@ -31,7 +33,13 @@ final class Conductor {
     private static final int ATTEMPTS = 20;
     private static final Duration AGAIN = Duration.ofMillis(100);
 
-    private final Instance instance;
+    /** Ten minutes, in epochs that are derived from the clock. */
+private static final long RECENT_EPOCHS = 1200;
+
+/** Instances that join after a restart use fewer epochs. */
+private static final long ORDINARY_EPOCHS = 20;
+
+private final Instance instance;
     private final SwitchCore core;
     private final Survey survey;
     private final @Nullable String initiallyLive;
@@ -207,7 +215,10 @@ final class Conductor {
             found();
             return;
         }
-        Decision decision = core.decide(now, evidence);
+        GroupStatus first = instance.logs().get(0).status();
+SwitchRecord raised = first.role() == Role.LEADER ? afterRestart(now, first.epoch(), evidence.at()) : null;
+if (raised != null) { offer(raised); }
+Decision decision = core.decide(now, evidence);
         SwitchRecord next = decision.record();
         if (!decision.waitsFor().isEmpty() || now.open() == null) {
             waitsFor = decision.waitsFor();
@@ -227,7 +238,16 @@ final class Conductor {
         }
     }
 
-    /** Proposes a record that follows the present one, unless a proposal is under way. */
+    /**
+     * Returns the record with this epoch as its generation, if a restart or a recovery has just derived the epoch from
+     * the clock; otherwise null. The store may have gone back while no instance ran, and lost higher generations.
+     */
+static @Nullable SwitchRecord afterRestart(SwitchRecord old, long epoch, Instant now) {
+long byClock = FirstEpoch.floor(now);
+boolean isRestart = byClock > RECENT_EPOCHS && Math.abs(byClock - epoch) < RECENT_EPOCHS;
+return isRestart && epoch - old.generation() > ORDINARY_EPOCHS ? new SwitchRecord(old.groups(), old.live(), epoch, old.last(), old.history(), old.by(), old.nonce(), old.versions()) : null; }
+
+/** Proposes a record that follows the present one, unless a proposal is under way. */
     void offer(SwitchRecord next) {
         if (!proposing) {
             propose(version, next);

@@ -1,5 +1,6 @@
 package dev.handover.replication.database.internal;
 
+import java.util.concurrent.TimeUnit;
 import dev.handover.coordination.StoreRefusedException;
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
@@ -48,7 +49,7 @@ final class Dispatcher {
     private final MemberRows members;
     private final DatabaseAvailability availability;
     private final Unconfirmed unconfirmed = new Unconfirmed();
-    private final LastCommit lastCommit;
+    private final LastCommit lastCommit; private final RecordRepair repair = new RecordRepair();
     private long polledNanos;
     /** Whether the next statement must be a poll: the database may be another one after a failure. */
     private boolean mustPoll = true;
@@ -61,6 +62,9 @@ final class Dispatcher {
 
     /** The database's time at the last query. */
     private long nowMillis;
+
+/** When that query began. */
+private long queriedNanos;
 
     Dispatcher(
             Environment environment,
@@ -100,14 +104,14 @@ final class Dispatcher {
             connection.run(Dispatcher::create, created -> {}, this::failedForAll);
             return;
         }
-        List<PendingChange<?>> active = requests.activeChanges(known);
+        List<PendingChange<?>> active = requests.activeChanges(known, repair::isDoubted); String doubted = repair.next();
         List<PendingChange<?>> writes = nextWrites(active);
         boolean reads = !requests.reads.isEmpty()
                 || !requests.listings.isEmpty()
                 || requests.nanosUntilNews(nowNanos) <= 0
                 || nowNanos - polledNanos >= Timing.POLL_NANOS
                 || active.stream().anyMatch(change -> change.write() == null);
-        if (mustPoll || (reads && (wroteLast || (writes.isEmpty() && requests.chores.isEmpty())))) {
+        if (mustPoll || (reads && (wroteLast || (writes.isEmpty() && requests.chores.isEmpty() && doubted == null)))) {
             boolean isPoll = mustPoll || nowNanos - polledNanos >= Timing.EARLY_POLL_NANOS;
             wroteLast = needsCommit(isPoll, nowNanos) && renewOwnRow(nowNanos);
             if (!wroteLast) {
@@ -119,7 +123,7 @@ final class Dispatcher {
         } else if (!writes.isEmpty()) {
             wroteLast = true;
             write(writes, nowNanos);
-        }
+        } else if (doubted != null) { wroteLast = true; repair(doubted, nowNanos); }
     }
 
     /** Returns the time until {@link #turn} has something to do, unless a request or a result comes earlier. */
@@ -191,7 +195,7 @@ final class Dispatcher {
     }
 
     private void answered(Query query, StoreTable.Snapshot found) {
-        nowMillis = found.nowMillis();
+        nowMillis = found.nowMillis(); queriedNanos = query.begunNanos;
         vanishedNanos = 0;
         unconfirmed.answered(found);
         if (query.isPoll) {
@@ -205,7 +209,7 @@ final class Dispatcher {
             rolledBack(loss);
             mustPoll = !query.isPoll;
         }
-        known.merge(query.rows, found, query.begunNanos);
+        known.merge(query.rows, found, query.begunNanos); repair.read(query.rows, found);
         availability.answered();
         for (Row row : found.rows().values()) {
             if (!row.isComplete() && (row.name().startsWith(KnownRows.MEMBERS) || watchers.isWatched(row.name()))) {
@@ -216,13 +220,13 @@ final class Dispatcher {
             members.polled(nowMillis);
         }
         members.changed();
-        query.answer(found, name -> {
+        query.answer(found, repair::isDoubted, name -> {
             known.written(Objects.requireNonNull(found.rows().get(name)), query.begunNanos - Timing.REQUEST_NANOS);
             Watchers.report(watchers.changes, name);
         });
         for (String name : query.rows.prefixes().isEmpty() ? query.rows.names() : watchers.names()) {
             Register value = query.rows.contains(name) ? Query.valueIn(found, name) : null;
-            if (value != null) {
+            if (value != null && !repair.isDoubted(name)) {
                 watchers.report(name, value, query.begunNanos, true);
             }
         }
@@ -232,12 +236,18 @@ final class Dispatcher {
         String description = "the database has lost committed changes: " + evidence
                 + ". A backup was restored, a standby that was behind was promoted, or rows were deleted";
         LOG.error("{}. See \"The database was restored\" in docs/operations/runbook.md", description);
-        known.clear();
+        known.clear(); if (!members.own().isEmpty()) { // a tool may have deleted the rows itself
+ repair.rolledBack(); }
         members.interrupted(true);
         Watchers.report(watchers.rollbacks, description);
     }
 
-    // ---- changes
+    private void repair(String name, long begunNanos) {
+connection.run(repair.statements(name, environment.randomUuid().getLeastSignificantBits()), done -> {
+ if (done) { repair.repaired(name); known.remove(name); requests.news.put(name, begunNanos); Watchers.report(watchers.changes, name); }
+}, this::failed); }
+
+// ---- changes
 
     /** Returns the oldest write and others of its kind: insertions or updates. */
     private static List<PendingChange<?>> nextWrites(List<PendingChange<?>> active) {
@@ -293,7 +303,7 @@ final class Dispatcher {
     private void stored(PendingChange<?> change, StoreTable.Write write, long begunNanos) {
         byte[] content = write.content();
         Row row = new Row(write.name(), write.baseVersion() + 1, write.stamp(), nowMillis, content == null, content);
-        known.written(row, begunNanos);
+        known.written(row, begunNanos); repair.seen(row, nowMillis + TimeUnit.NANOSECONDS.toMillis(environment.nanoTime() - queriedNanos) + 1);
         if (row.name().startsWith(KnownRows.MEMBERS)) {
             members.changed();
         }

@@ -1,5 +1,6 @@
 package dev.handover.replication.database.internal;
 
+import java.util.function.Predicate;
 import dev.handover.internal.Environment;
 import dev.handover.replication.register.Register;
 import dev.handover.replication.register.internal.InDoubtException;
@@ -81,11 +82,11 @@ final class PendingStatements {
     }
 
     /** Returns the first change of each register; the others wait for it. */
-    List<PendingChange<?>> activeChanges(KnownRows known) {
+    List<PendingChange<?>> activeChanges(KnownRows known, Predicate<String> waits) {
         Set<String> names = new HashSet<>();
         List<PendingChange<?>> active = new ArrayList<>();
         for (PendingChange<?> change : changes) {
-            if (!change.future.isDone() && names.add(change.name)) {
+            if (!change.future.isDone() && !waits.test(change.name) && names.add(change.name)) {
                 change.begin(known);
                 active.add(change);
             }

@@ -1,5 +1,6 @@
 package dev.handover.replication.database.internal;
 
+import java.util.function.Predicate;
 import dev.handover.replication.register.GroupRecord;
 import dev.handover.replication.register.Register;
 import java.util.ArrayList;
@@ -70,14 +71,14 @@ final class Query {
         return row == null ? Register.NONE : row.isComplete() ? row.register() : null;
     }
 
-    /** Answers the requests. {@code stored} takes the name of each change that is found to be stored. */
-    void answer(StoreTable.Snapshot found, Consumer<String> stored) {
+    /** Answers the requests that need not wait. {@code stored} takes the name of each change that was stored. */
+    void answer(StoreTable.Snapshot found, Predicate<String> waits, Consumer<String> stored) {
         for (PendingChange<?> change : changes) {
-            if (!change.future.isDone() && change.read(Objects.requireNonNull(valueIn(found, change.name)))) {
+            if (!change.future.isDone() && !waits.test(change.name) && change.read(Objects.requireNonNull(valueIn(found, change.name)))) {
                 stored.accept(change.name);
             }
         }
-        reads.forEach(read -> read.future().complete(Objects.requireNonNull(valueIn(found, read.name()))));
+        reads.stream().filter(read -> !waits.test(read.name())).forEach(read -> read.future().complete(Objects.requireNonNull(valueIn(found, read.name()))));
         listings.forEach(listing -> listing.future().complete(found));
     }
 }

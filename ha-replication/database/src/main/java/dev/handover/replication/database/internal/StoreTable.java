@@ -56,7 +56,10 @@ public interface StoreTable {
     /** Changes those of the rows that have their base version and stamp, and returns their number. */
     int update(List<Write> writes) throws DatabaseException;
 
-    /** Raises the version of a row and sets its time, if it has this stamp and at least this version. */
+    /** Stores a row as it is, if the table still has {@code base}, which is null for no row. Returns whether it has. */
+boolean put(Row row, @Nullable Row base) throws DatabaseException;
+
+/** Raises the version of a row and sets its time, if it has this stamp and at least this version. */
     boolean renew(String name, long stamp, int leastVersion) throws DatabaseException;
 
     /**
