@@ -60,7 +60,7 @@ final class PlanCommand {
         Nodes.Access access = new Nodes.Access(store, Nodes.cluster(arguments), Nodes.Security.of(arguments));
         PlanOverview.title(out, Instant.now(), new StatusCommand(access).verdict());
         if (disposable.size() == command.groups.size()) {
-            PlanDisposable plan = new PlanDisposable(out, command.facts(arguments), shell);
+            PlanDisposable plan = new PlanDisposable(out, command.facts(arguments), shell, command.profiles.values());
             plan.overview();
             plan.recoveries();
             new PlanRecords(out, continuity).write();

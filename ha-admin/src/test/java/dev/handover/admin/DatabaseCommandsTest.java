@@ -143,7 +143,7 @@ class DatabaseCommandsTest {
 
         String plan = planWith("topologySpreadConstraints", "commands and reads after the store lease");
         assertThat(plan)
-                .contains(PlanDisposable.ALL)
+                .contains(PlanDisposable.ALL, "acknowledged writes can be lost")
                 .doesNotContain("ZooKeeper", "voter", "data directory", "force-recover");
         assertThat(admin("group forget g --yes-i-lose-data g").err()).contains("runs with group g");
         stopNodes();

@@ -1,5 +1,6 @@
 package dev.handover.admin;
 
+import java.util.function.Supplier;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,7 +64,7 @@ class DisasterTableTest {
     private String url;
     private String backup;
     private Instant time = Instant.EPOCH;
-    private HaNode node;
+    private HaNode node; private boolean writesThrough;
 
     @BeforeAll
     static void startServer(@TempDir Path files) throws IOException { server = new PostgresServer(files); }
@@ -177,7 +178,7 @@ class DisasterTableTest {
 
     private HaNode startNode() throws Exception {
         node = HaNode.builder().temporaryDirectory(directory).database(source(), "orders").storeLease(Duration.ofSeconds(5))
-            .archive(ArchiveSettings.of(ArchiveStores.open(backup))).archiveBesideTable(true)
+            .archive(ArchiveSettings.of(ArchiveStores.open(backup))).archiveBesideTable(true).writeThrough(writesThrough)
             .transport(NettyTransport.listen("127.0.0.1", 0)).storage(new StorageOptions(1 << 20, 0)).start();
         return node;
     }
@@ -191,4 +192,13 @@ class DisasterTableTest {
         }
         url = server.url().replace("/postgres?", "/" + name + "?");
     }
+
+@Test
+void shouldPlanWithTheGuaranteesOfWriteThrough() throws Exception {
+writesThrough = true; start().map("prices").put("tea", "3");
+Supplier<String> plan = () -> Ran.command("", "plan", "--database", url, "--cluster", "orders").out();
+
+Await.until("the guarantees are published", () -> plan.get().contains("has every write"));
+assertThat(plan.get()).contains("return by themselves | none", "ha-admin recover --archive " + backup);
+}
 }

@@ -1,5 +1,7 @@
 package dev.handover.continuity;
 
+import java.util.ArrayList;
+import java.time.Duration;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.continuity.ErrorBudget.State;
@@ -54,7 +56,12 @@ final class Budgets implements AutoCloseable {
     private Supplier<Optional<Boolean>> lastMinute = Optional::empty;
     private @Nullable RecordStore records;
     private @Nullable Registration timer;
-    private long minute;
+    private long minute; private boolean isDisposable; private final List<BudgetRecord> lasting = new ArrayList<>();
+
+/** The minutes of an outage in which this process has started, and how many of them were counted. */
+private long outageMinutes;
+
+private long countedOutageMinutes;
     private boolean closed;
 
     Budgets(Environment environment, NodeId self, Path directory, Consumer<ErrorBudget> alarmChanged) {
@@ -98,7 +105,13 @@ final class Budgets implements AutoCloseable {
         add(MINUTES, percent, null);
     }
 
-    /** Returns a budget of calls, which is created unless it exists. */
+    /** Keeps the counts in the store from now on. Call it before the first budget is added. */
+synchronized void disposable() { isDisposable = true; }
+
+/** Counts the minutes for which this process has waited for its first leader as bad, once for all groups. */
+synchronized void startedInOutage(Duration time) { outageMinutes = Math.max(outageMinutes, time.toMinutes() + 1); }
+
+/** Returns a budget of calls, which is created unless it exists. */
     ErrorBudget calls(String name, double percent, @Nullable Guard guard) {
         if (Objects.requireNonNull(name, "the name of an error budget").isBlank()
                 || name.length() > MAX_NAME
@@ -131,7 +144,7 @@ final class Budgets implements AutoCloseable {
             }
         }
         ErrorBudget added = new ErrorBudget(name, percent, guard, file.read(name, allowed, minute));
-        budgets.add(added);
+        budgets.add(added); if (isDisposable && records != null) { BudgetRecord record = new BudgetRecord(environment, self, added); lasting.add(record); record.start(records); }
         changed(added, State.UNKNOWN);
         share();
         return added;
@@ -173,14 +186,14 @@ final class Budgets implements AutoCloseable {
         minute = now;
         for (ErrorBudget budget : budgets) {
             if (budget.name().equals(MINUTES)) {
-                lastMinute.get().ifPresent(budget::record);
+                Optional<Boolean> served = lastMinute.get(); if (countedOutageMinutes == outageMinutes) { served.ifPresent(budget::record); } for (; countedOutageMinutes < outageMinutes; countedOutageMinutes++) { budget.record(false); }
             }
             State before = budget.state();
             budget.advanceTo(now);
             changed(budget, before);
         }
         share();
-        if (now % SAVE_MINUTES == 0) {
+        lasting.forEach(BudgetRecord::save); if (now % SAVE_MINUTES == 0) {
             file.save(all());
         }
     }
@@ -228,7 +241,7 @@ final class Budgets implements AutoCloseable {
             if (!isRunning) {
                 return;
             }
-            budgets.forEach(budget -> budget.advanceTo(minute));
+            budgets.forEach(budget -> budget.advanceTo(minute)); lasting.forEach(BudgetRecord::close);
         }
         share.close();
         holds.close();

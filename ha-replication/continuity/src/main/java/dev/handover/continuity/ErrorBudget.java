@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The hold of an instance that has ended expires after five minutes. An instance without any budget ignores holds. A
  * node saves its counts in the file {@code _budgets} of its data directory, every ten minutes and when it is closed.
+ * Disposable nodes keep the 30 days in the configuration store, with the highest counts that any had in each hour.
  * Holds are in the record {@code holds} of the configuration store.
  */
 public final class ErrorBudget {
@@ -162,7 +163,10 @@ public final class ErrorBudget {
                 : new Verdict(State.OK, "has no alarm", rate, rates.left());
     }
 
-    synchronized void write(Map<String, @Nullable Object> fields) {
+    /** See {@link BurnRates#mergeHours}. */
+synchronized @Nullable String mergeHours(String shared) { String merged = rates.mergeHours(shared); verdict = judge(rates); return merged; }
+
+synchronized void write(Map<String, @Nullable Object> fields) {
         rates.write(fields);
     }
 

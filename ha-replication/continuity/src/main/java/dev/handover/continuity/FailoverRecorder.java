@@ -1,5 +1,6 @@
 package dev.handover.continuity;
 
+import java.time.temporal.ChronoUnit;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.continuity.internal.action.ActionLedger;
@@ -163,7 +164,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
      */
     public void disposable() {
         disposable = true;
-        incidents.disposable();
+        incidents.disposable(); budgets.disposable();
         profiles.part(ClusterFacts.DISPOSABLE, () -> "true");
     }
 
@@ -263,7 +264,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
                 reads.suspect(event.group(), step.nanos());
             }
         } else if (event instanceof HaEvent.ConfigurationChanged changed) {
-            evidence.changed(event.group(), changed.configuration());
+            evidence.changed(event.group(), changed.configuration()); history(event.group()).joined(now);
             history(event.group())
                     .leads(
                             changed.configuration().epoch(),
@@ -402,7 +403,10 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
 
         @Override
         public void stored(AuditTrail content) {
-            publishCheckpoint(content, due);
+            publishCheckpoint(content, due); for (Failover failover : due) { Failover.Measured measured = failover.measured();
+if (measured != null && !peers.hasMet(failover.from())) { // its reads count only from their first answer
+Duration outage = Duration.of(measured.recoveryMicros(), ChronoUnit.MICROS);
+if (outage.compareTo(targets.shortest()) > 0) { budgets.startedInOutage(outage); } } }
             endDrill(content, due.size());
         }
     }
@@ -426,7 +430,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
             String measured = failover.measured() == null
                     ? "not measured"
                     : failover.measured().recoveryMicros() / 1000 + " ms, "
-                            + failover.measured().lostEntries() + " lost";
+                            + (failover.mayHaveLostWrites() ? "writes may be" : failover.measured().lostEntries()) + " lost";
             if (!FailureKinds.changesLeader(failover.failure())) {
                 LOG.info(
                         "[{} {}] recorded {}: {}, {}; checkpoint {}",

@@ -1,5 +1,7 @@
 package dev.handover.metrics;
 
+import java.util.Objects;
+import dev.handover.continuity.Trouble;
 import dev.handover.GroupId;
 import dev.handover.continuity.Availability;
 import dev.handover.continuity.Failure;
@@ -59,7 +61,7 @@ final class ContinuityMeters {
                 HandoverMeter.INCIDENTS_OPEN, node, registry, tags, it -> it.continuity().knownIncidents().stream()
                         .filter(Incident::isOpen)
                         .count()));
-        meters.add(gauge(HandoverMeter.ACTIONS_BLOCKED, node, registry, tags, ContinuityMeters::blockedActions));
+        meters.add(gauge(HandoverMeter.LOSS_AGE, node, registry, tags, ContinuityMeters::lossAgeSeconds)); meters.add(gauge(HandoverMeter.ACTIONS_BLOCKED, node, registry, tags, ContinuityMeters::blockedActions));
         meters.add(gauge(
                 HandoverMeter.CLOCK_ERROR,
                 node,
@@ -98,7 +100,13 @@ final class ContinuityMeters {
                 : Math.max(0, Duration.between(last, now).toMillis() / MILLIS_PER_SECOND);
     }
 
-    private static double blockedActions(HaNode node) {
+    private static double lossAgeSeconds(HaNode node) {
+Instant now = NodeEnvironments.of(node).now();
+return node.continuity().knownIncidents().stream().flatMap(incident -> incident.troubles().stream())
+.filter(trouble -> trouble.kind() == Trouble.Kind.RESTARTED)
+.mapToDouble(trouble -> Math.max(0, seconds(Duration.between(Objects.requireNonNullElse(trouble.to(), now), now)))).min().orElse(Double.NaN); }
+
+private static double blockedActions(HaNode node) {
         return node.continuity().blockedActions().size();
     }
 

@@ -84,7 +84,10 @@ public record Failover(
     /** Identifies a change of the leader. */
     public record Identity(GroupId group, long epoch, long atMillis) {}
 
-    Identity identity() {
+    /** Returns whether the group has continued from a copy that may lack an unknown number of writes. */
+public boolean mayHaveLostWrites() { return detail.startsWith("restarted with the state of"); }
+
+Identity identity() {
         return new Identity(group, epoch, at.toEpochMilli());
     }
 

@@ -1,5 +1,7 @@
 package dev.handover.continuity.internal.budget;
 
+import java.util.LinkedHashMap;
+import dev.handover.evidence.FlatJson;
 import dev.handover.continuity.internal.budget.EventCounts.Sum;
 import java.util.List;
 import java.util.Locale;
@@ -41,6 +43,9 @@ public final class BurnRates {
 
     private final EventCounts minutes;
     private final EventCounts hours;
+
+/** The highest counts of all instances. They are kept apart, so that no event is counted twice. */
+private @Nullable EventCounts sharedHours;
 
     public BurnRates(double allowed, long minute) {
         this(allowed, new EventCounts(MINUTES, minute), new EventCounts(HOURS, minute / HOUR));
@@ -107,11 +112,25 @@ public final class BurnRates {
 
     /** Returns the share of the budget that is left, negative if it is overdrawn; NaN without an event. */
     public double left() {
-        Sum sum = hours.total();
+        EventCounts counted = sharedHours == null ? hours : sharedHours; counted.merge(hours); Sum sum = counted.total();
         return 1 - (double) sum.bad() / sum.all() / allowed * Math.min(HOURS, sum.measured()) / HOURS;
     }
 
-    public void write(Map<String, @Nullable Object> fields) {
+    /**
+     * Lets the hours of other instances count for {@link #left}.
+     *
+     * @param shared an earlier result of any instance; empty if there is none
+     * @return the merged hours; null if they add nothing of importance
+     * @throws IllegalArgumentException if the text is damaged
+     */
+public @Nullable String mergeHours(String shared) {
+EventCounts merged = shared.isEmpty() ? new EventCounts(HOURS, 0) : EventCounts.read(HOURS, "hour", FlatJson.read(shared));
+sharedHours = merged;
+if (!merged.merge(hours)) { return null; }
+Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+merged.write("hour", fields); return FlatJson.write(fields); }
+
+public void write(Map<String, @Nullable Object> fields) {
         minutes.write("minute", fields);
         hours.write("hour", fields);
     }

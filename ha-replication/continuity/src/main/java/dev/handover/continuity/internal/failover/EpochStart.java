@@ -32,7 +32,10 @@ public record EpochStart(Identity identity, long index, long knownIndex, String 
         return reason.equals("continued after an orderly stop");
     }
 
-    boolean isSiteLost() {
+    /** Returns whether a disposable group continues after all its members were lost. */
+boolean isRestart() { return reason.startsWith("restarted") || reason.equals("continued from the database"); }
+
+boolean isSiteLost() {
         return reason.startsWith("site lost");
     }
 

@@ -59,6 +59,9 @@ public final class LeaderHistory {
     /** The leadership before the waiting ones. */
     private @Nullable EpochStart before;
 
+/** When this process first learned of a configuration of the group. */
+private @Nullable Long joinedNanos;
+
     /** @param disposable whether the nodes of the group are disposable */
     public LeaderHistory(GroupId group, NodeId self, boolean disposable) {
         this.disposable = disposable;
@@ -82,7 +85,10 @@ public final class LeaderHistory {
         }
     }
 
-    /** Adds a step of this node towards the leadership. */
+    /** Notes that this process knows the group at this time. */
+public synchronized void joined(long nanos) { if (joinedNanos == null) { joinedNanos = nanos; } }
+
+/** Adds a step of this node towards the leadership. */
     public synchronized void stepped(TakeOver step) {
         steps.addLast(step);
         if (steps.size() > MAX_KEPT) {
@@ -117,7 +123,7 @@ public final class LeaderHistory {
             FailoverTimeline seen = new FailoverTimeline(
                     led, List.copyOf(steps), previous == null ? null : previous.seenNanos(), this::keptLeader);
             NodeId to = seen.isOwn() ? self : leader(led, next);
-            NodeId from = led.from() != null ? led.from() : previous == null ? null : leader(previous, led);
+            NodeId from = leaderBefore(led, previous);
             boolean open = to == null && next == null;
             NodeId after = to == null && next != null ? next.from() : to; // a restarted leader may lead again
             if (from != null
@@ -144,7 +150,17 @@ public final class LeaderHistory {
         return wait;
     }
 
-    private boolean keptLeader(long fromEpoch, long toEpoch) {
+    private @Nullable NodeId leaderBefore(EpochStart led, @Nullable EpochStart previous) {
+Map.Entry<Long, LeaderSeen> replaced = leaders.lowerEntry(led.identity().epoch());
+if (led.isRestart() && replaced != null) { return replaced.getValue().node(); }
+return led.from() != null ? led.from() : previous == null ? null : leader(previous, led); }
+
+/** Returns since when this process has waited for a restart; null if it has not. The outage may be older. */
+private @Nullable Long awaitedSinceNanos(EpochStart led, NodeId from, PeerConnections peers) {
+if (!led.isRestart() || leaders.lowerKey(led.identity().epoch()) == null || peers.isConnected(from)) { return null; }
+return peers.hasMet(from) ? peers.lostNanos(from) : joinedNanos; }
+
+private boolean keptLeader(long fromEpoch, long toEpoch) {
         Map.Entry<Long, LeaderSeen> first = leaders.floorEntry(fromEpoch);
         Long seenEpoch = leaders.ceilingKey(toEpoch); // a replica does not see every configuration
         return first != null
@@ -171,7 +187,10 @@ public final class LeaderHistory {
             @Nullable NodeId to,
             PeerConnections peers,
             @Nullable ProbeResults reads) {
-        Identity identity = led.identity();
+        Identity identity = led.identity(); Long since = awaitedSinceNanos(led, from, peers);
+if (since != null && led.seenNanos() - since > 0) {
+long micros = TimeUnit.NANOSECONDS.toMicros(led.seenNanos() - since);
+return new Failover(Failure.KILLED, false, group, from, to, identity.epoch(), Instant.ofEpochMilli(identity.atMillis()), new Failover.Measured(null, null, micros, led.knownIndex(), 0), led.reason(), self); }
         return new Failover(
                 led.isSiteLost() ? Failure.SITE_LOST : seen.failure(),
                 false,

@@ -55,7 +55,7 @@ public final class PeerConnections {
         return nodes;
     }
 
-    boolean hasMet(NodeId peer) {
+    public boolean hasMet(NodeId peer) {
         return met.containsKey(peer);
     }
 

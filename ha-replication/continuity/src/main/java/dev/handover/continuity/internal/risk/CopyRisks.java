@@ -120,8 +120,7 @@ final class CopyRisks {
                 Risk.Kind.ONE_COPY,
                 placement.absent().isEmpty() ? Loopback.severity(facts) : Risk.Severity.CRITICAL,
                 subject,
-                "node " + placement.copies().get(0) + " is the only in-sync replica that runs. If it fails, no other"
-                        + " node takes over, and if its disk is lost, so are acknowledged writes",
+                "node " + placement.copies().get(0) + " is the only in-sync replica that runs. If it fails, " + (facts.isDisposable(placement.copies().get(0)) ? "calls fail until another instance has continued from the archive" : "no other node takes over, and if its disk is lost, so are acknowledged writes"),
                 remedy);
     }
 
@@ -143,10 +142,7 @@ final class CopyRisks {
                         Risk.Kind.ONE_HOST,
                         Loopback.severity(facts),
                         RiskText.named("group", groups),
-                        problem(
-                                placement,
-                                most,
-                                "on the host of " + most.get(0).node() + " ("
+                        problem(placement, most, groups, "on the host of " + most.get(0).node() + " ("
                                         + most.get(0).host() + ")"),
                         remedy(facts, placement, most, "host")));
     }
@@ -157,17 +153,21 @@ final class CopyRisks {
                         Risk.Kind.ONE_ZONE,
                         Risk.Severity.WARNING,
                         RiskText.named("group", groups),
-                        problem(placement, most, "in zone " + most.get(0).zone()),
+                        problem(placement, most, groups, "in zone " + most.get(0).zone()),
                         remedy(facts, placement, most, "zone") + "; handover.zone names a node's zone"));
     }
 
-    private static String problem(Placement placement, List<Profile> most, String where) {
+    private static String problem(Placement placement, List<Profile> most, List<GroupId> groups, String where) {
         return RiskText.named("node", nodes(most)) + " are " + where + ", and "
                 + (most.size() == placement.copies().size()
                         ? "no other in-sync replica runs"
                         : "a write is acknowledged when " + placement.quorum() + " replicas have it")
-                + ". If they fail together, no other node takes over, and acknowledged writes can be lost";
-    }
+                + ". If they fail together, " + consequence(most, groups); }
+
+private static String consequence(List<Profile> nodes, List<GroupId> groups) {
+boolean loses = nodes.stream().anyMatch(node -> groups.stream().anyMatch(group -> ClusterFacts.mayLoseWrites(node, group)));
+return (ClusterFacts.isDisposable(nodes.get(0)) ? "calls fail until another instance has continued" : "no other node takes over")
++ (loses ? ", and acknowledged writes can be lost" : ". No write is lost"); }
 
     private static String remedy(ClusterFacts facts, Placement placement, List<Profile> most, String place) {
         if (facts.isDisposable(most.get(0).node())) {

@@ -1,0 +1,42 @@
+package dev.handover.replication.internal.extensions;
+
+import dev.handover.continuity.internal.risk.ClusterFacts;
+import java.util.stream.Stream;
+import dev.handover.continuity.internal.risk.RiskText;
+import java.util.List;
+import java.util.Comparator;
+import java.util.stream.Collectors;
+import java.util.TreeMap;
+import dev.handover.continuity.Profiles;
+import java.util.ArrayList;
+import dev.handover.replication.internal.replica.Replica;
+import dev.handover.GroupId;
+import java.util.Map;
+import dev.handover.replication.internal.settings.Guarantees;
+import dev.handover.replication.internal.node.NodeRuntime;
+/** Describes the {@link Guarantees} of a disposable node's groups in its profile, for the plan and the risks. */
+final class PublishedGuarantees {
+    private static final int MOST_NAMES = 20;
+
+    private PublishedGuarantees() {}
+
+    static void publish(NodeRuntime node, Profiles profiles) {
+        profiles.part(ClusterFacts.GUARANTEES, () -> describe(node));
+        profiles.part(ClusterFacts.LOSES, () -> losing(node));
+    }
+
+    private static Stream<Replica> withState(NodeRuntime node) {
+        return node.replicas().stream().filter(replica -> replica.guarantees().hasState()).sorted(Comparator.comparing(Replica::group));
+    }
+
+    private static String describe(NodeRuntime node) {
+        Map<String, List<GroupId>> kinds = new TreeMap<>();
+        withState(node).forEach(replica -> kinds.computeIfAbsent(replica.guarantees().toString(), any -> new ArrayList<>()).add(replica.group()));
+        return kinds.entrySet().stream().map(kind -> "In " + RiskText.named("group", kind.getValue()) + ", " + kind.getKey() + ".").collect(Collectors.joining("\n"));
+    }
+
+    private static String losing(NodeRuntime node) {
+        List<String> names = withState(node).filter(replica -> replica.guarantees().writes() != Guarantees.Writes.DATABASE).map(replica -> replica.group().value()).toList();
+        return names.isEmpty() ? ClusterFacts.LOSES_NOTHING : names.size() > MOST_NAMES ? "*" : String.join(" ", names);
+    }
+}
