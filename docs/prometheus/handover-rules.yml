@@ -106,6 +106,14 @@ groups:
         annotations:
           summary: "the configuration store has an older state of {{ $labels.group }} than {{ $labels.node }} has seen"
           remedy: "Start no further node. Give the database or ZooKeeper its newest data back. See docs/operations/runbook.md#the-database-was-restored or docs/operations/zookeeper.md#zookeeper-is-lost-or-restored"
+      - alert: HandoverWritesMayBeLost
+        expr: handover_loss_age_seconds < 3600
+        for: 0s
+        labels:
+          severity: critical
+        annotations:
+          summary: "acknowledged writes may be lost, as {{ $labels.node }} reports"
+          remedy: "ha-admin proofs names the group and the time of its state. Check the writes after that time. See docs/operations/losses.md"
       - alert: HandoverVotersLost
         expr: min by (cluster, namespace, job) (2 * handover_voters_missing_voters - handover_voters) > 0
         for: 2m

@@ -148,7 +148,10 @@ final class ArchiveCommands {
                                 .toList());
     }
 
-    ExitCode restore() throws IOException, RefusedException { if (!arguments.has("--to") && arguments.has(Database.OPTION)) { return new TableRestoreCommand(arguments, output, in).restore(); }
+    ExitCode restore() throws IOException, RefusedException {
+        if (!arguments.has("--to") && arguments.has(Database.OPTION)) {
+            return new TableRestoreCommand(arguments, output, in).restore();
+        }
         GroupId group = GroupId.of(arguments.required("--group"));
         Path directory = Path.of(arguments.required("--to"));
         if (arguments.has(Database.OPTION)) {
@@ -169,8 +172,11 @@ final class ArchiveCommands {
                     plan.firstEpoch(),
                     plan.otherSite().orElseGet(() -> advice.publishedOtherSite(store)),
                     plan.replaced().isEmpty());
-            if (arguments.has("--dry-run")) { output.say("Nothing was changed."); return ExitCode.DONE; }
-if (isWarned || plan.replaced().isPresent()) { // otherwise no copy is known that could have more
+            if (arguments.has("--dry-run")) {
+                output.say("Nothing was changed.");
+                return ExitCode.DONE;
+            }
+            if (isWarned || plan.replaced().isPresent()) { // otherwise no copy is known that could have more
                 confirm(plan, store.description());
             }
             RestoreResult result = plan.carryOut(directory, new ArchiveProgress("restored", output));

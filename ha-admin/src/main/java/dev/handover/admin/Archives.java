@@ -1,9 +1,9 @@
 package dev.handover.admin;
 
-import dev.handover.archive.internal.database.ReplacedStates;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.ArchiveStores;
+import dev.handover.archive.internal.database.ReplacedStates;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Profile;
 import dev.handover.coordination.ConfigurationStore;
@@ -46,7 +46,10 @@ final class Archives {
 
     /** Opens the archive at a place, which may be the table in the database of these settings. */
     static ArchiveStore open(String place, Arguments arguments) throws IOException {
-        if (place.equals(ReplacedStates.LOCATION) || place.equals(ReplacedStates.UNDONE)) { return new ReplacedStates(Database.archive(arguments), place); } boolean isTable = place.equals(IN_DATABASE) || place.startsWith(PUBLISHED_TABLE);
+        if (place.equals(ReplacedStates.LOCATION) || place.equals(ReplacedStates.UNDONE)) {
+            return new ReplacedStates(Database.archive(arguments), place);
+        }
+        boolean isTable = place.equals(IN_DATABASE) || place.startsWith(PUBLISHED_TABLE);
         return isTable ? Database.archive(arguments) : ArchiveStores.open(place);
     }
 

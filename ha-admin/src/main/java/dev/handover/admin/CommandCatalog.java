@@ -414,8 +414,8 @@ final class CommandCatalog {
                     "recover",
                     "recovers a cluster after its voters, disks or configuration store were lost or " + "rolled back",
                     "Stop all nodes. For disposable instances, run it once with --database, --cluster and --archive:"
-+ " it restores the groups that the database has lost. Otherwise, run it on each host at"
-+ " the same time, each with its data"
+                            + " it restores the groups that the database has lost. Otherwise, run it on each host at"
+                            + " the same time, each with its data"
                             + " directory, or once with all"
                             + " directories. It compares them with the archive and the second site,"
                             + " says what is lost, and"
@@ -465,9 +465,9 @@ final class CommandCatalog {
             new AdminCommand(
                     "archive restore",
                     "restores the newest or an earlier state from an archive",
-"Says what is lost. For disposable instances, it writes all groups or one into --database, and"
-+ " keeps what it replaces; --store replaced restores that. With --to, it makes one group's"
-+ " directory. Then start that node. On all others, move the"
+                    "Says what is lost. For disposable instances, it writes all groups or one into --database, and"
+                            + " keeps what it replaces; --store replaced restores that. With --to, it makes one group's"
+                            + " directory. Then start that node. On all others, move the"
                             + " group's directory away first, and keep _voter. It refuses while a node of the group runs,"
                             + " and overwrites nothing. If it was interrupted, run it again. It asks for the group's name if"
                             + " the configuration store knows the group, or if there is a second site.",
@@ -475,8 +475,9 @@ final class CommandCatalog {
                             all(ARCHIVE, CLUSTER),
                             List.of(
                                     of("--group", NAME, "name of the group; default for disposable instances: all"),
-of("--to", DIRECTORY, "data directory of the node; not for disposable instances"),
-CommandOption.flag("--dry-run", "says what would be lost, and changes nothing"), CommandOption.flag(RecoverOptions.YES, "does not ask"),
+                                    of("--to", DIRECTORY, "data directory of the node; not for disposable instances"),
+                                    CommandOption.flag("--dry-run", "says what would be lost, and changes nothing"),
+                                    CommandOption.flag(RecoverOptions.YES, "does not ask"),
                                     SITE_LOST,
                                     of(
                                             "--at",
@@ -487,7 +488,10 @@ CommandOption.flag("--dry-run", "says what would be lost, and changes nothing"),
                                             "--node",
                                             NODE,
                                             "name of the node; default: the one that has archived the state"),
-                                    of("--lineage", "ID,...", "history of each group to restore; 'archive list' shows the default"),
+                                    of(
+                                            "--lineage",
+                                            "ID,...",
+                                            "history of each group to restore; 'archive list' shows the default"),
                                     of(
                                             "--dial",
                                             ADDRESSES,

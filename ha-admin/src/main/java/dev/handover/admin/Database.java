@@ -241,9 +241,11 @@ final class Database {
     }
 
     /** Opens the archive in the database for a restore. Its table is created if it is missing. */
-ArchiveStore archiveToWrite() { return new DatabaseArchiveStore(source, cluster); }
+    ArchiveStore archiveToWrite() {
+        return new DatabaseArchiveStore(source, cluster);
+    }
 
-/** Checks the connection, and that the table can be read unless its name is empty. */
+    /** Checks the connection, and that the table can be read unless its name is empty. */
     private void check(String table) throws IOException {
         try (Connection connection = connect(source);
                 Statement statement = statement(connection)) {

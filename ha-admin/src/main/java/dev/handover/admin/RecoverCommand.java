@@ -57,11 +57,15 @@ final class RecoverCommand implements Operator {
     }
 
     ExitCode recover() throws IOException, RefusedException {
-        String archive = Objects.requireNonNullElse(arguments.get(arguments.has("--archive") ? "--archive" : Archives.OPTION), "");
-if (isForDisposable(!archive.isEmpty() && !archive.equals("none"))) { return new TableRestoreCommand(arguments, output, in).recover(archive); }
-checkComplete();
+        String archive = Objects.requireNonNullElse(
+                arguments.get(arguments.has("--archive") ? "--archive" : Archives.OPTION), "");
+        if (isForDisposable(!archive.isEmpty() && !archive.equals("none"))) {
+            return new TableRestoreCommand(arguments, output, in).recover(archive);
+        }
+        checkComplete();
         SortedMap<NodeId, Path> directories = directories();
-        RecoveryChoices choices = new RecoveryChoices(archive,
+        RecoveryChoices choices = new RecoveryChoices(
+                archive,
                 Objects.requireNonNullElse(arguments.get("--other-site"), ""),
                 list("--lineage").stream().map(UUID::fromString).toList(),
                 arguments.has("--node") ? NodeId.of(arguments.required("--node")) : null,
@@ -87,17 +91,24 @@ checkComplete();
     }
 
     /** Returns whether the command names no directory, and the database knows no group that has one. */
-private boolean isForDisposable(boolean hasArchive) throws IOException, RefusedException {
-        if (!arguments.words().isEmpty() || !arguments.has(Database.OPTION) || !hasArchive && !arguments.has("--cluster")) { return false; }
+    private boolean isForDisposable(boolean hasArchive) throws IOException, RefusedException {
+        if (!arguments.words().isEmpty()
+                || !arguments.has(Database.OPTION)
+                || !hasArchive && !arguments.has("--cluster")) {
+            return false;
+        }
         try (ConfigurationStore store = Store.connectForRecovery(arguments)) {
             List<GroupId> groups = Store.answer(store.groups(), store);
             for (GroupId group : groups) {
-                if (!Store.answer(GroupKind.isDisposable(store, group), store)) { return false; }
+                if (!Store.answer(GroupKind.isDisposable(store, group), store)) {
+                    return false;
+                }
             }
             if (!groups.isEmpty() && !hasArchive) {
                 throw new RefusedException(
                         "the groups " + groups + " have no data directories. " + RecoverLine.DISPOSABLE);
-            } return hasArchive;
+            }
+            return hasArchive;
         }
     }
 
@@ -119,7 +130,7 @@ private boolean isForDisposable(boolean hasArchive) throws IOException, RefusedE
             throw new IllegalArgumentException(String.join(". ", problems) + ". For example: ha-admin recover"
                     + " a=/var/lib/orders --voters a=host1:7101,b=host2:7101,c=host3:7101. If the directories of nodes"
                     + " are lost, add them as in --lost b,c. Disposable instances need only --database, --cluster and"
-+ " --archive");
+                    + " --archive");
         }
     }
 

@@ -1,22 +1,23 @@
 package dev.handover.admin;
 
-import dev.handover.archive.RestoreHistory;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import dev.handover.GroupId;
-import java.io.BufferedReader;
+import dev.handover.archive.ArchiveSettings;
+import dev.handover.archive.ArchiveStore;
+import dev.handover.archive.RestoreHistory;
+import dev.handover.archive.RestorePlan;
 import dev.handover.archive.internal.database.ReplacedStates;
-import java.io.IOException;
-import dev.handover.replication.internal.recover.WantedState;
+import dev.handover.archive.internal.restore.WantedState;
+import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.internal.recover.RefusalException;
 import dev.handover.replication.internal.recover.TableRestore;
 import dev.handover.shared.SharedCleanup;
-import dev.handover.archive.ArchiveStore;
-import java.util.stream.Stream;
-import dev.handover.archive.RestorePlan;
-import dev.handover.replication.database.DatabaseStore;
+import java.io.BufferedReader;
+import java.io.IOException;
 import java.util.List;
-import dev.handover.archive.ArchiveSettings;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /** The commands {@code archive restore} and {@code recover} for disposable instances, which write into the database. */
 final class TableRestoreCommand {
     private final Arguments arguments;
@@ -46,16 +47,21 @@ final class TableRestoreCommand {
         checkOptions(onlyLost);
         GroupId only = arguments.has("--group") ? GroupId.of(arguments.required("--group")) : null;
         if (only == null && archive instanceof ReplacedStates) { // its states can be from different restores
-throw new IllegalArgumentException("--group is missing: undo a restore for each of its groups. States are kept of " + RestoreHistory.groups(archive)); }
-WantedState wanted = wanted(archive);
+            throw new IllegalArgumentException(
+                    "--group is missing: undo a restore for each of its groups. States are kept of "
+                            + RestoreHistory.groups(archive));
+        }
+        WantedState wanted = wanted(archive);
         Database database = new Database(arguments);
-        try (DatabaseStore store = database.store(true); ArchiveStore table = database.archiveToWrite()) {
+        try (DatabaseStore store = database.store(true);
+                ArchiveStore table = database.archiveToWrite()) {
             TableRestore restore = new TableRestore(store, table, wanted, output::say);
             List<TableRestore.Step> steps = restore.plan(only, onlyLost);
             if (steps.isEmpty()) {
-                throw new RefusedException(onlyLost
-                    ? "no recovery is needed. Start an instance. For an earlier state, use 'archive restore'"
-                    : "no group has a state to restore; check --store and --at. Nothing was changed");
+                throw new RefusedException(
+                        onlyLost
+                                ? "no recovery is needed. Start an instance. 'archive restore' has earlier states"
+                                : "no group has a state to restore; check --store and --at. Nothing was changed");
             }
             announce(steps);
             boolean changes = !arguments.has("--dry-run");
@@ -63,7 +69,8 @@ WantedState wanted = wanted(archive);
                 confirm(only);
                 restore.carryOut(steps, SharedCleanup::new, group -> new ArchiveProgress(group + ": restored", output));
             }
-            output.print("groups", steps.stream().map(step -> describe(step.plan())).toList());
+            output.print(
+                    "groups", steps.stream().map(step -> describe(step.plan())).toList());
             output.say(changes ? done(steps, wanted.keptIn()) : "Nothing was changed.");
             return ExitCode.DONE;
         } catch (RefusalException e) {
@@ -72,9 +79,19 @@ WantedState wanted = wanted(archive);
     }
 
     private void checkOptions(boolean onlyLost) {
-        for (String option : List.of("--node", "--nodes", "--lost", "--dial", "--stopped", "--begin-empty", "--other-site", SiteCommands.OTHER_SITE_WAS_LOST)) {
+        for (String option : List.of(
+                "--node",
+                "--nodes",
+                "--lost",
+                "--dial",
+                "--stopped",
+                "--begin-empty",
+                "--other-site",
+                SiteCommands.OTHER_SITE_WAS_LOST)) {
             if (arguments.isTyped(option)) {
-                throw new IllegalArgumentException(option + " is for nodes with data directories, and " + (onlyLost ? "NODE=DIRECTORY" : "--to") + " is missing. For disposable instances, leave it out");
+                throw new IllegalArgumentException(
+                        option + " is for nodes with data directories, and " + (onlyLost ? "NODE=DIRECTORY" : "--to")
+                                + " is missing. For disposable instances, leave it out");
             }
         }
         if (onlyLost && (arguments.has("--at") || arguments.has("--group"))) {
@@ -89,19 +106,26 @@ WantedState wanted = wanted(archive);
         if (index != null && !arguments.has("--group")) {
             throw new IllegalArgumentException("--at " + at + " is an index of one group; add --group, or give a time");
         }
-        return new WantedState(ArchiveSettings.of(archive).withKeys(Archives.keys(arguments)),
-            lineages == null ? List.of() : Stream.of(lineages.split(",", -1)).map(ArchiveCommands::lineage).toList(),
-            index, at == null || index != null ? null : ArchiveCommands.time(at));
+        return new WantedState(
+                ArchiveSettings.of(archive).withKeys(Archives.keys(arguments)),
+                lineages == null
+                        ? List.of()
+                        : Stream.of(lineages.split(",", -1))
+                                .map(ArchiveCommands::lineage)
+                                .toList(),
+                index,
+                at == null || index != null ? null : ArchiveCommands.time(at));
     }
 
     private void announce(List<TableRestore.Step> steps) {
         for (TableRestore.Step step : steps) {
             RestorePlan plan = step.plan();
-            output.say("Group " + plan.group() + ", from history " + plan.lineage() + ": " + plan.loss() + ". " + plan.firstEpoch().explanation());
+            output.say("Group " + plan.group() + ", from history " + plan.lineage() + ": " + plan.loss() + ". "
+                    + plan.firstEpoch().explanation());
         }
         output.say("These states are written into the database, for disposable instances. In shared state, all HTTP"
-            + " sessions, cache entries and held locks are removed. Counters go back, and outboxes send again what"
-            + " was pending then. Schedules and the wanted version stay as the database has them.");
+                + " sessions, cache entries and held locks are removed. Counters go back, and outboxes send again what"
+                + " was pending then. Schedules and the wanted version stay as the database has them.");
     }
 
     private void confirm(@Nullable GroupId only) throws IOException, RefusedException {
@@ -117,12 +141,20 @@ WantedState wanted = wanted(archive);
     }
 
     private static CommandResult describe(RestorePlan plan) {
-        return new CommandResult().with("group", plan.group()).with("index", plan.loss().index()).with("time", plan.loss().time()).with("lostEntriesAtLeast", plan.loss().entries());
+        return new CommandResult()
+                .with("group", plan.group())
+                .with("index", plan.loss().index())
+                .with("time", plan.loss().time())
+                .with("lostEntriesAtLeast", plan.loss().entries());
     }
 
     private static String done(List<TableRestore.Step> steps, String keptIn) {
         return "Done. Start the instances. With an archive of their own, they need handover.archive.beside-table=true."
-            + (steps.stream().allMatch(TableRestore.Step::startsAtOnce) ? "" : " They first wait for the store lease and a margin, because no orderly stop is recorded.")
-            + (steps.stream().allMatch(step -> step.plan().replaced().isEmpty()) ? "" : " To undo this, run 'archive restore --store " + keptIn + "' with each --group.");
+                + (steps.stream().allMatch(TableRestore.Step::startsAtOnce)
+                        ? ""
+                        : " They first wait for the store lease and a margin, because no orderly stop is recorded.")
+                + (steps.stream().allMatch(step -> step.plan().replaced().isEmpty())
+                        ? ""
+                        : " To undo this, run 'archive restore --store " + keptIn + "' with each --group.");
     }
 }

@@ -142,8 +142,9 @@ class DatabaseCommandsTest {
         }
 
         String plan = planWith("topologySpreadConstraints", "commands and reads after the store lease");
+        assertThat(admin("risks").out()).contains("acknowledged writes can be lost");
         assertThat(plan)
-                .contains(PlanDisposable.ALL, "acknowledged writes can be lost")
+                .contains(PlanDisposable.ALL, "can lack the last writes")
                 .doesNotContain("ZooKeeper", "voter", "data directory", "force-recover");
         assertThat(admin("group forget g --yes-i-lose-data g").err()).contains("runs with group g");
         stopNodes();

@@ -1,49 +1,51 @@
 package dev.handover.admin;
 
-import java.util.function.Supplier;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.io.TempDir;
-import java.sql.SQLException;
-import dev.handover.replication.storage.StorageOptions;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.AfterEach;
-import java.sql.DriverManager;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.handover.Await;
-import org.junit.jupiter.api.Tag;
-import dev.handover.archive.ArchiveSettings;
-import dev.handover.archive.ArchiveStores;
-import java.util.UUID;
-import dev.handover.shared.internal.adapters.SessionKeys;
-import javax.sql.DataSource;
-import dev.handover.replication.HaNode;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Properties;
-import java.sql.Statement;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
-import dev.handover.replication.database.DatabaseStore;
-import org.junit.jupiter.api.Timeout;
-import dev.handover.shared.SharedState;
-import org.junit.jupiter.api.AfterAll;
-import dev.handover.harness.PostgresServer;
-import dev.handover.archive.ArchiveStore;
-import dev.handover.shared.SharedMap;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Files;
-import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
-import org.junit.jupiter.api.BeforeAll;
-import java.time.Instant;
-import dev.handover.netty.NettyTransport;
-import dev.handover.Tier;
-import dev.handover.replication.ReplicatedLog;
 import dev.handover.GroupId;
-import java.nio.file.Path;
+import dev.handover.Tier;
+import dev.handover.archive.ArchiveSettings;
+import dev.handover.archive.ArchiveStore;
+import dev.handover.archive.ArchiveStores;
 import dev.handover.archive.rehearsal.Rehearsal;
-import java.time.Duration;
+import dev.handover.harness.PostgresServer;
+import dev.handover.netty.NettyTransport;
+import dev.handover.replication.HaNode;
+import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.database.DatabaseStore;
+import dev.handover.replication.storage.StorageOptions;
 import dev.handover.replication.typed.Codec;
+import dev.handover.shared.SharedMap;
+import dev.handover.shared.SharedState;
+import dev.handover.shared.internal.adapters.SessionKeys;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Properties;
+import java.util.UUID;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /**
  * Types the restores of the runbook's first table, on a real PostgreSQL. {@link PostgresCommandsTest} types its other
  * commands.
@@ -55,22 +57,29 @@ class DisasterTableTest {
     private static final String EARLIER = "archive restore --store s3:";
     private static final String UNDO = "archive restore --store replaced";
     private static final String LOST = "recover --archive";
-    private static final List<String> REMOVED = List.of(SessionKeys.SESSIONS, SessionKeys.PRINCIPALS, "handover.jobs/bills");
+    private static final List<String> REMOVED =
+            List.of(SessionKeys.SESSIONS, SessionKeys.PRINCIPALS, "handover.jobs/bills");
 
     private static PostgresServer server;
 
-    @TempDir Path directory;
+    @TempDir
+    Path directory;
 
     private String url;
     private String backup;
     private Instant time = Instant.EPOCH;
-    private HaNode node; private boolean writesThrough;
+    private HaNode node;
+    private boolean writesThrough;
 
     @BeforeAll
-    static void startServer(@TempDir Path files) throws IOException { server = new PostgresServer(files); }
+    static void startServer(@TempDir Path files) throws IOException {
+        server = new PostgresServer(files);
+    }
 
     @AfterAll
-    static void stopServer() { server.close(); }
+    static void stopServer() {
+        server.close();
+    }
 
     @BeforeEach
     void createPlaces() throws Exception {
@@ -79,7 +88,11 @@ class DisasterTableTest {
     }
 
     @AfterEach
-    void stop() { if (node != null) { node.close(); } }
+    void stop() {
+        if (node != null) {
+            node.close();
+        }
+    }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -112,7 +125,8 @@ class DisasterTableTest {
         SharedState restored = start();
         assertThat(restored.map("prices").get("tea")).isEqualTo("3");
         assertThat(restored.counter("bills").get()).isEqualTo(5);
-        assertThat(REMOVED).allSatisfy(map -> assertThat(restored.map(map).get("lock")).isNull());
+        assertThat(REMOVED)
+                .allSatisfy(map -> assertThat(restored.map(map).get("lock")).isNull());
         assertThat(cache(restored).get("tea")).isNull();
         assertThat(restored.tryLock("mails", Duration.ZERO).token()).isGreaterThan(token);
         stop();
@@ -145,8 +159,11 @@ class DisasterTableTest {
     void shouldRehearseOnlyWhatCanBeRestored() throws Exception {
         start().map("prices").put("tea", "3");
         awaitArchive();
-        try (ArchiveStore archive = ArchiveStores.open(backup); DatabaseStore live = new DatabaseStore(source(), "orders")) {
-            Rehearsal rehearsal = Rehearsal.of(archive, SHARED, SharedState::stateMachine).directory(directory).live(live);
+        try (ArchiveStore archive = ArchiveStores.open(backup);
+                DatabaseStore live = new DatabaseStore(source(), "orders")) {
+            Rehearsal rehearsal = Rehearsal.of(archive, SHARED, SharedState::stateMachine)
+                    .directory(directory)
+                    .live(live);
             assertThat(rehearsal.run().lossUnknown()).isEmpty();
 
             stop();
@@ -159,46 +176,85 @@ class DisasterTableTest {
     }
 
     private String type(String begin, String answer, int code) throws IOException {
-        Ran ran = Ran.command(answer + "\n", PageCommand.of("operations/runbook.md", begin).local("s3://backup/orders", backup, "JDBC_URL", url, "2026-12-01T10:15Z", time.toString()));
+        Ran ran = Ran.command(
+                answer + "\n",
+                PageCommand.of("operations/runbook.md", begin)
+                        .local("s3://backup/orders", backup, "JDBC_URL", url, "2026-12-01T10:15Z", time.toString()));
         assertThat(ran.code()).as(ran.out() + ran.err()).isEqualTo(code);
         return ran.out() + ran.err();
     }
 
-    private static SharedMap<String, String> cache(SharedState shared) { return shared.cache("pages", new Codec<String>() {
-@Override public byte[] encode(String text) { return text.getBytes(StandardCharsets.UTF_8); }
+    private static SharedMap<String, String> cache(SharedState shared) {
+        return shared.cache(
+                "pages",
+                new Codec<String>() {
+                    @Override
+                    public byte[] encode(String text) {
+                        return text.getBytes(StandardCharsets.UTF_8);
+                    }
 
-@Override public String decode(byte[] bytes) { return new String(bytes, StandardCharsets.UTF_8); } }, 1 << 20); }
+                    @Override
+                    public String decode(byte[] bytes) {
+                        return new String(bytes, StandardCharsets.UTF_8);
+                    }
+                },
+                1 << 20);
+    }
 
     private void awaitArchive() {
         long committed = node.status(SHARED).orElseThrow().commitIndex();
-        Await.until("all is archived", () -> node.archiveStatus(SHARED).orElseThrow().archivedIndex() >= committed);
+        Await.until(
+                "all is archived",
+                () -> node.archiveStatus(SHARED).orElseThrow().archivedIndex() >= committed);
     }
 
-    private SharedState start() throws Exception { return SharedState.join(startNode()); }
+    private SharedState start() throws Exception {
+        return SharedState.join(startNode());
+    }
 
     private HaNode startNode() throws Exception {
-        node = HaNode.builder().temporaryDirectory(directory).database(source(), "orders").storeLease(Duration.ofSeconds(5))
-            .archive(ArchiveSettings.of(ArchiveStores.open(backup))).archiveBesideTable(true).writeThrough(writesThrough)
-            .transport(NettyTransport.listen("127.0.0.1", 0)).storage(new StorageOptions(1 << 20, 0)).start();
+        node = HaNode.builder()
+                .temporaryDirectory(directory)
+                .database(source(), "orders")
+                .storeLease(Duration.ofSeconds(5))
+                .archive(ArchiveSettings.of(ArchiveStores.open(backup)))
+                .archiveBesideTable(true)
+                .writeThrough(writesThrough)
+                .transport(NettyTransport.listen("127.0.0.1", 0))
+                .storage(new StorageOptions(1 << 20, 0))
+                .start();
         return node;
     }
 
-    private DataSource source() throws SQLException { return new DriverSource(DriverManager.getDriver(url), url, new Properties()); }
+    private DataSource source() throws SQLException {
+        return new DriverSource(DriverManager.getDriver(url), url, new Properties());
+    }
 
     private void useNewDatabase() throws SQLException {
         String name = "d" + UUID.randomUUID().toString().replace("-", "");
-        try (Connection connection = DriverManager.getConnection(server.url()); Statement statement = connection.createStatement()) {
+        try (Connection connection = DriverManager.getConnection(server.url());
+                Statement statement = connection.createStatement()) {
             statement.execute("CREATE DATABASE " + name);
         }
         url = server.url().replace("/postgres?", "/" + name + "?");
     }
 
-@Test
-void shouldPlanWithTheGuaranteesOfWriteThrough() throws Exception {
-writesThrough = true; start().map("prices").put("tea", "3");
-Supplier<String> plan = () -> Ran.command("", "plan", "--database", url, "--cluster", "orders").out();
+    @Test
+    void shouldPlanWithTheGuaranteesOfWriteThrough() throws Exception {
+        writesThrough = true;
+        start().map("prices").put("tea", "3");
+        Supplier<String> plan = () -> Ran.command("", "plan", "--database", url, "--cluster", "orders")
+                .out();
 
-Await.until("the guarantees are published", () -> plan.get().contains("has every write"));
-assertThat(plan.get()).contains("return by themselves | none", "ha-admin recover --archive " + backup);
-}
+        Await.until("the guarantees are published", () -> plan.get().contains("has every write"));
+        assertThat(plan.get()).contains("return by themselves | none", "ha-admin recover --archive " + backup);
+        HaNode first = node;
+        try (first) {
+            start();
+            Await.until("the risk of one host loses nothing", () -> Ran.command(
+                            "", "risks", "--database", url, "--cluster", "orders")
+                    .out()
+                    .contains("No write is lost"));
+        }
+    }
 }

@@ -71,9 +71,11 @@ public interface ArchiveSource {
         return null;
     }
 
-/** Returns the configuration of the replica's log, also after a fault; null if it knows none. */
-    default @Nullable Configuration lastConfiguration() { return configuration(); }
-    
+    /** Returns the configuration of the replica's log, also after a fault; null if it knows none. */
+    default @Nullable Configuration lastConfiguration() {
+        return configuration();
+    }
+
     /**
      * Has a disposable group begin a new history, because the archive has other entries of this one. Blocks.
      *

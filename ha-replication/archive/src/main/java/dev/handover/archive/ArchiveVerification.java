@@ -85,7 +85,7 @@ public final class ArchiveVerification {
     private final RestoreMeter meter;
     private final List<Problem> problems = new ArrayList<>();
     private LogSeams seams = new LogSeams(LogSeams.SUSPICIOUS);
-private long objects;
+    private long objects;
     private long bytes;
     private long undecrypted;
 
@@ -146,7 +146,8 @@ private long objects;
 
     private void verify(GroupId group, UUID lineage) throws IOException {
         ArchiveHistory history = ArchiveHistory.list(store, group, lineage);
-        seams = new LogSeams(LogSeams.SUSPICIOUS); history.manifests().forEach(this::check);
+        seams = new LogSeams(LogSeams.SUSPICIOUS);
+        history.manifests().forEach(this::check);
         history.snapshots().values().forEach(this::check);
         history.logs().forEach(this::check);
         new ArchiveVerificationOfNames(store, keys, group, lineage).check(problems::add);
@@ -225,7 +226,13 @@ private long objects;
         try (EntryReader entries = new EntryReader(in)) {
             LogEntry last = null;
             for (@Nullable LogEntry entry = entries.next(); entry != null; entry = entries.next()) {
-                last = entry; String seam = seams.next(entry); if (seam != null) { problems.add(new Problem(Finding.DAMAGED, in.header().encode().name().toString(), seam)); } }
+                last = entry;
+                String seam = seams.next(entry);
+                if (seam != null) {
+                    problems.add(new Problem(
+                            Finding.DAMAGED, in.header().encode().name().toString(), seam));
+                }
+            }
             if (last != null && last.timestamp() != in.header().timeMillis()) {
                 throw new DamagedObjectException(
                         in.header().encode().name().toString(),
@@ -247,6 +254,7 @@ private long objects;
         if (info == null || length != info.bytes() || (int) checksum.getValue() != info.contentChecksum()) {
             throw new DamagedObjectException(
                     object.name().toString(), "its content is not the snapshot that its header describes");
-        } seams.snapshot(info.position());
+        }
+        seams.snapshot(info.position());
     }
 }

@@ -1,8 +1,5 @@
 package dev.handover.archive;
 
-import java.util.function.Consumer;
-import dev.handover.internal.Environment;
-import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.GroupId;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Range;
@@ -12,6 +9,7 @@ import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.archive.internal.store.NewestStateStore;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.replication.storage.SnapshotInfo;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +17,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -29,8 +28,8 @@ import org.slf4j.Logger;
  * @hidden
  */
 public final class ArchivedState {
-/** Is in the reason of the first configuration of a restored group. */
-public static final String RESTORED = "restored from the archive";
+    /** Is in the reason of the first configuration of a restored group. */
+    public static final String RESTORED = "restored from the archive";
 
     private static final Logger LOG = Loggers.of(ArchivedState.class);
     private static final int BATCH_ENTRIES = 4096;
@@ -50,7 +49,7 @@ public static final String RESTORED = "restored from the archive";
     /** The state of an earlier history that this one's log continues; null if it needs none. */
     private final @Nullable ArchivedState parent;
 
-private SnapshotPosition installed = SnapshotPosition.NONE;
+    private SnapshotPosition installed = SnapshotPosition.NONE;
 
     private ArchivedState(RestoreObjects objects, RestorePoint point, @Nullable ArchivedState parent) {
         this.parent = parent;
@@ -92,31 +91,42 @@ private SnapshotPosition installed = SnapshotPosition.NONE;
     }
 
     /** Gives an empty target the state of a plan, and reports the progress about twice a second. */
-public static void copy(RestorePlan plan, Target target, Environment environment, Consumer<RestoreProgress> progress) throws IOException {
-RestoreMeter meter = new RestoreMeter(environment, progress);
-meter.expect(plan.bytes());
-new ArchivedState(plan.objects(meter::read), plan.point(), null).copyTo(target, 0);
-meter.restored(plan.point().index());
-meter.done(); }
+    public static void copy(RestorePlan plan, Target target, Consumer<RestoreProgress> progress) throws IOException {
+        RestoreMeter meter = new RestoreMeter(plan.objects(bytes -> {}).environment(), progress);
+        meter.expect(plan.bytes());
+        new ArchivedState(plan.objects(meter::read), plan.point(), null).copyTo(target, 0);
+        meter.restored(plan.point().index());
+        meter.done();
+    }
 
-/** Returns whether a group has never had more than leaders, as that of a job. False if that cannot be read. */
-public static boolean hasOnlyBarriers(ArchiveSettings archive, GroupId group) throws IOException {
-ArchiveStore store = ArchiveStores.timeLimited(archive.store());
-RestoreObjects objects = new RestoreObjects(store, archive.keys(), bytes -> {});
-for (ArchiveHistory history : objects.retries().call(() -> ArchiveHistory.list(store, group))) {
-  if (!history.snapshots().isEmpty()) { return false; }
-  try (RestoreEntries entries = new RestoreEntries(objects, history, 1, history.archivedTo())) {
-    for (LogEntry entry = entries.next(); entry != null; entry = entries.next()) {
-      if (entry.kind() != LogEntry.Kind.BARRIER) { return false; } }
-  } catch (RestoreFailedException e) {
-    LOG.debug("Group {} counts as one with state; its restore reports what is missing", group, e);
-    return false; } }
-return true; }
+    /** Returns whether a group has never had more than leaders, as that of a job. False if that cannot be read. */
+    public static boolean hasOnlyBarriers(ArchiveSettings archive, GroupId group) throws IOException {
+        ArchiveStore store = ArchiveStores.timeLimited(archive.store());
+        RestoreObjects objects = new RestoreObjects(store, archive.keys(), bytes -> {});
+        for (ArchiveHistory history : objects.retries().call(() -> ArchiveHistory.list(store, group))) {
+            if (!history.snapshots().isEmpty()) {
+                return false;
+            }
+            try (RestoreEntries entries = new RestoreEntries(objects, history, 1, history.archivedTo())) {
+                for (LogEntry entry = entries.next(); entry != null; entry = entries.next()) {
+                    if (entry.kind() != LogEntry.Kind.BARRIER) {
+                        return false;
+                    }
+                }
+            } catch (RestoreFailedException e) {
+                LOG.debug("Group {} counts as one with state; its restore reports what is missing", group, e);
+                return false;
+            }
+        }
+        return true;
+    }
 
-/** Returns whether reading a state has failed for its objects, so that another attempt would fail, too. */
-public static boolean isDamage(IOException failure) { return failure instanceof RestoreFailedException || failure instanceof DamagedObjectException; }
+    /** Returns whether reading a state has failed for its objects, so that another attempt would fail, too. */
+    public static boolean isDamage(IOException failure) {
+        return failure instanceof RestoreFailedException || failure instanceof DamagedObjectException;
+    }
 
-/** Returns the beginning of this state that one history has alone, which is all that earlier releases can read. */
+    /** Returns the beginning of this state that one history has alone, which is all that earlier releases can read. */
     public ArchivedState root() {
         return parent == null ? this : parent.root();
     }
@@ -137,9 +147,11 @@ public static boolean isDamage(IOException failure) { return failure instanceof 
     }
 
     /** Returns the log time of the state's last entry, or a later one of its history. */
-public long timeMillis() { return point.timeMillis(); }
+    public long timeMillis() {
+        return point.timeMillis();
+    }
 
-/** Gives a replica what it lacks of this state, if it has the committed entries up to {@code commitIndex}. */
+    /** Gives a replica what it lacks of this state, if it has the committed entries up to {@code commitIndex}. */
     public void copyTo(Target target, long commitIndex) throws IOException {
         if (commitIndex >= index()) {
             return;
@@ -147,7 +159,8 @@ public long timeMillis() { return point.timeMillis(); }
         long held = copyBeginning(target, commitIndex);
         List<LogEntry> batch = new ArrayList<>();
         long bytes = 0;
-        try (RestoreEntries entries = new RestoreEntries(objects, point.history(), held + 1, index())) { entries.follow(installed);
+        try (RestoreEntries entries = new RestoreEntries(objects, point.history(), held + 1, index())) {
+            entries.follow(installed);
             for (LogEntry entry = entries.next(); entry != null; entry = entries.next()) {
                 batch.add(entry);
                 bytes += entry.size();
@@ -181,7 +194,8 @@ public long timeMillis() { return point.timeMillis(); }
                 if (info == null) {
                     throw new DamagedObjectException(snapshot.name().toString(), "it has no snapshot");
                 }
-                target.install(info, in); installed = info.position();
+                target.install(info, in);
+                installed = info.position();
                 return info.position().index();
             } catch (DamagedObjectException | NoSuchFileException e) {
                 LOG.warn("An older snapshot is used than {}, and more of the log: {}", snapshot.name(), e.getMessage());

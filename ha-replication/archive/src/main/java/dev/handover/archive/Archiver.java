@@ -1,10 +1,10 @@
 package dev.handover.archive;
 
-import dev.handover.archive.internal.format.ArchiveEnd;
 import dev.handover.Configuration;
-import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.archive.internal.format.ArchiveEnd;
+import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.store.TimeLimitedStore;
 import dev.handover.archive.internal.upload.ArchiveResources;
 import dev.handover.archive.internal.upload.GroupArchiver;
@@ -135,15 +135,15 @@ public final class Archiver implements AutoCloseable {
      * Completes with the highest epoch of a history if the archive has more of it than this configuration and this last
      * entry explain, and otherwise with 0. Fails if the store does not answer.
      */
-public CompletableFuture<Long> epochBeyond(GroupId group, Configuration known, long index) {
-    return inBackground(() -> {
-        ArchiveHistory history = ArchiveHistory.list(store, group, known.lineage());
-        ArchiveEnd end = ArchiveEnd.of(history);
-        return end != null && (end.index() > index || history.epoch() > known.epoch()) ? history.epoch() : 0L;
-    });
-}
+    public CompletableFuture<Long> epochBeyond(GroupId group, Configuration known, long index) {
+        return inBackground(() -> {
+            ArchiveHistory history = ArchiveHistory.list(store, group, known.lineage());
+            ArchiveEnd end = ArchiveEnd.of(history);
+            return end != null && (end.index() > index || history.epoch() > known.epoch()) ? history.epoch() : 0L;
+        });
+    }
 
-private <T> CompletableFuture<T> inBackground(Retries.Request<T> request) {
+    private <T> CompletableFuture<T> inBackground(Retries.Request<T> request) {
         CompletableFuture<T> answer = environment.newFuture();
         try {
             uploaders.execute(() -> {

@@ -1,24 +1,25 @@
 package dev.handover.archive;
 
 import dev.handover.Configuration;
-import org.jspecify.annotations.Nullable;
-import dev.handover.replication.protocol.SnapshotPosition;
-import java.util.Map;
-import java.util.HashMap;
 import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.SnapshotPosition;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Finds the places at which an earlier release has continued an archived log with another one. In one log, epochs never
  * decrease. A restart raises the epoch by two for each second since the last one, and begins with a barrier. Without a
  * barrier, epochs grow only by the changes of the in-sync set between two commands. Not thread-safe.
  */
 final class LogSeams {
-/** A restore refuses such a step of the epoch without a barrier. */
-static final long IMPOSSIBLE = 100_000;
+    /** A restore refuses such a step of the epoch without a barrier. */
+    static final long IMPOSSIBLE = 100_000;
 
-/** A verification reports such a step. */
-static final long SUSPICIOUS = 1_000;
+    /** A verification reports such a step. */
+    static final long SUSPICIOUS = 1_000;
 
-private final long mostEpochs;
+    private final long mostEpochs;
 
     /** The epochs of the entries with which objects have ended, by index. */
     private final Map<Long, Long> ends = new HashMap<>();
@@ -26,15 +27,20 @@ private final long mostEpochs;
     private long index = -1;
     private long epoch;
 
-LogSeams(long mostEpochs) { this.mostEpochs = mostEpochs; }
+    LogSeams(long mostEpochs) {
+        this.mostEpochs = mostEpochs;
+    }
 
     /** Notes the last entry of a snapshot. */
     void snapshot(SnapshotPosition position) {
-        if (!position.isNone()) { ends.put(position.index(), position.epoch()); }
+        if (!position.isNone()) {
+            ends.put(position.index(), position.epoch());
+        }
     }
 
     /** Takes an entry, and returns what is wrong with it; null if it can follow what was taken before. */
-    @Nullable String next(LogEntry entry) {
+    @Nullable
+    String next(LogEntry entry) {
         boolean follows = entry.index() == index + 1;
         if (!follows) {
             ends.putIfAbsent(index, epoch);
@@ -43,13 +49,16 @@ LogSeams(long mostEpochs) { this.mostEpochs = mostEpochs; }
         boolean fits = (!follows || fits(epoch, entry)) && (ended == null || fits(ended, entry));
         index = entry.index();
         epoch = entry.epoch();
-        return fits ? null : "entry " + index + " does not continue the log before it: an earlier release has mixed two"
-            + " histories after a restore of the database. Restore the state before it (--at " + (index - 1)
-            + "), and give the instances a new, empty archive";
+        return fits
+                ? null
+                : "entry " + index + " does not continue the log before it: an earlier release has mixed two"
+                        + " histories after a restore of the database. Restore the state before it (--at " + (index - 1)
+                        + "), and give the instances a new, empty archive";
     }
 
     private boolean fits(long epochBefore, LogEntry entry) {
-        long step = entry.epoch() - epochBefore; boolean hasChangedSites = entry.epoch() / Configuration.EPOCHS_PER_TURN > 0; // disposable groups never do
-return hasChangedSites || step >= 0 && (step < mostEpochs || entry.kind() == LogEntry.Kind.BARRIER);
+        long step = entry.epoch() - epochBefore;
+        boolean hasChangedSites = entry.epoch() / Configuration.EPOCHS_PER_TURN > 0; // disposable groups never do
+        return hasChangedSites || step >= 0 && (step < mostEpochs || entry.kind() == LogEntry.Kind.BARRIER);
     }
 }

@@ -154,14 +154,16 @@ public final class Restore {
         } catch (RecoveryRefusedException e) {
             throw new RestoreRefusedException(String.valueOf(e.getMessage()), e);
         }
-        return plan(next); }
+        return plan(next);
+    }
 
     /**
      * Internal: finds the state for this new history.
      *
      * @hidden
      */
-public RestorePlan plan(NewHistory next) throws IOException, RestoreRefusedException { RestoreObjects objects = objects(bytes -> {});
+    public RestorePlan plan(NewHistory next) throws IOException, RestoreRefusedException {
+        RestoreObjects objects = objects(bytes -> {});
         List<ArchiveHistory> histories = RestoreChoice.list(
                 store,
                 keys,

@@ -1,12 +1,12 @@
 package dev.handover.archive;
 
-import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveName;
 import dev.handover.archive.internal.format.EntryReader;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.SnapshotPosition;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -27,7 +27,7 @@ final class RestoreEntries implements Closeable {
     private final long last;
     private final Set<ArchiveName> damaged = new HashSet<>();
     private final LogSeams seams = new LogSeams(LogSeams.IMPOSSIBLE);
-private ArchiveHistory history;
+    private ArchiveHistory history;
     private long next;
     private @Nullable EntryReader reader;
     private @Nullable ArchiveName name;
@@ -40,8 +40,10 @@ private ArchiveHistory history;
         this.last = last;
     }
 
-/** Notes the snapshot that the entries have to continue. */
-void follow(SnapshotPosition snapshot) { seams.snapshot(snapshot); }
+    /** Notes the snapshot that the entries have to continue. */
+    void follow(SnapshotPosition snapshot) {
+        seams.snapshot(snapshot);
+    }
 
     /**
      * Returns the next entry; null after the last one.
@@ -54,7 +56,12 @@ void follow(SnapshotPosition snapshot) { seams.snapshot(snapshot); }
         while (next <= last) {
             try {
                 LogEntry entry = read();
-                if (entry != null) { String seam = seams.next(entry); if (seam != null) { throw new RestoreFailedException(seam); } next++;
+                if (entry != null) {
+                    String seam = seams.next(entry);
+                    if (seam != null) {
+                        throw new RestoreFailedException(seam);
+                    }
+                    next++;
                     failures = 0;
                     return entry;
                 }

@@ -1,6 +1,5 @@
 package dev.handover.archive;
 
-import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
@@ -9,6 +8,7 @@ import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.replication.storage.SegmentedLog;
 import dev.handover.replication.storage.SnapshotInfo;
 import dev.handover.replication.storage.SnapshotSink;
@@ -42,7 +42,7 @@ final class RestoreLog {
     private final UUID lineage;
     private final long epoch;
     private int featureLevel = 1;
-private SnapshotPosition base = SnapshotPosition.NONE;
+    private SnapshotPosition base = SnapshotPosition.NONE;
 
     /**
      * Creates the log builder for one restore.
@@ -121,7 +121,8 @@ private SnapshotPosition base = SnapshotPosition.NONE;
             meter.expect(snapshot.bytes() + bytes(point.history(), index + 1, point.index()));
             try {
                 SnapshotInfo installed = copy(log, snapshot);
-                log.reset(installed); base = installed.position();
+                log.reset(installed);
+                base = installed.position();
                 featureLevel = installed.featureLevel();
                 return index;
             } catch (DamagedObjectException | NoSuchFileException e) {
@@ -187,7 +188,8 @@ private SnapshotPosition base = SnapshotPosition.NONE;
         List<LogEntry> batch = new ArrayList<>();
         long bytes = 0;
         long unsynced = 0;
-        try (RestoreEntries entries = new RestoreEntries(objects, point.history(), first, point.index())) { entries.follow(base);
+        try (RestoreEntries entries = new RestoreEntries(objects, point.history(), first, point.index())) {
+            entries.follow(base);
             for (@Nullable LogEntry entry = entries.next(); entry != null; entry = entries.next()) {
                 batch.add(entry);
                 bytes += entry.size();

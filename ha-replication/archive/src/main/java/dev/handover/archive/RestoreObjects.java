@@ -3,6 +3,7 @@ package dev.handover.archive;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ObjectReader;
+import dev.handover.internal.Environment;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,6 +46,10 @@ final class RestoreObjects {
 
     ArchiveHistory listAgain(ArchiveHistory history) throws IOException {
         return ArchiveHistory.list(store, history.group(), history.lineage());
+    }
+
+    Environment environment() {
+        return ArchiveStores.timeLimited(store).environment();
     }
 
     Retries retries() {

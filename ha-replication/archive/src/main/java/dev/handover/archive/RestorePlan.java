@@ -1,6 +1,5 @@
 package dev.handover.archive;
 
-import java.util.function.LongConsumer;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -21,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * Describes what a {@link Restore} will do. Nothing is changed before {@link #carryOut}, which can be repeated if it
@@ -130,11 +130,15 @@ public final class RestorePlan {
         }
     }
 
-    RestorePoint point() { return point; }
+    RestorePoint point() {
+        return point;
+    }
 
-RestoreObjects objects(LongConsumer progress) { return restore.objects(progress); }
+    RestoreObjects objects(LongConsumer progress) {
+        return restore.objects(progress);
+    }
 
-/** Returns how many bytes have to be read from the archive. */
+    /** Returns how many bytes have to be read from the archive. */
     public long bytes() {
         return RestoreLog.bytes(point);
     }

@@ -1,13 +1,13 @@
 package dev.handover.archive;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import dev.handover.archive.internal.format.ArchiveHistory;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Tier;
 import dev.handover.archive.ArchiveVerification.Finding;
 import dev.handover.archive.ArchiveVerification.Problem;
 import dev.handover.archive.ArchiveVerification.Report;
+import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveManifest.Gap;
 import dev.handover.archive.internal.format.ArchiveName;
@@ -237,28 +237,34 @@ class ArchiveVerificationTest {
         assertThat(RestoreHistory.groups(archive)).containsExactly(RestoreTestArchive.GROUP);
     }
 
-@Test
-void shouldReportAndNotRestoreALogThatContinuesWithAnotherOne() throws IOException {
-    for (long epoch : new long[] {1, 60_000_000}) {
-        RestoreTestArchive archive = new RestoreTestArchive(ArchiveKeys.none());
-        archive.log(1, 15);
-        archive.command(16, epoch);
+    @Test
+    void shouldReportAndNotRestoreALogThatContinuesWithAnotherOne() throws IOException {
+        for (long epoch : new long[] {1, 60_000_000}) {
+            RestoreTestArchive archive = new RestoreTestArchive(ArchiveKeys.none());
+            archive.log(1, 15);
+            archive.command(16, epoch);
 
-        assertThat(verify(archive, ArchiveKeys.none()).problems()).singleElement().asString().contains("mixed two histories", "--at 15");
-        try (RestoreEntries entries = new RestoreEntries(new RestoreObjects(archive, ArchiveKeys.none(), bytes -> {}),
-                ArchiveHistory.list(archive, RestoreTestArchive.GROUP, archive.lineage), 15, 16)) {
-            assertThat(entries.next().index()).isEqualTo(15);
-            assertThatThrownBy(entries::next).hasMessageContaining("mixed two histories");
+            assertThat(verify(archive, ArchiveKeys.none()).problems())
+                    .singleElement()
+                    .asString()
+                    .contains("mixed two histories", "--at 15");
+            try (RestoreEntries entries = new RestoreEntries(
+                    new RestoreObjects(archive, ArchiveKeys.none(), bytes -> {}),
+                    ArchiveHistory.list(archive, RestoreTestArchive.GROUP, archive.lineage),
+                    15,
+                    16)) {
+                assertThat(entries.next().index()).isEqualTo(15);
+                assertThatThrownBy(entries::next).hasMessageContaining("mixed two histories");
+            }
         }
     }
-}
 
-@Test
-void shouldAcceptTheEpochsOfOneLeaderWithoutABarrier() throws IOException {
-    RestoreTestArchive archive = new RestoreTestArchive(ArchiveKeys.none());
-    archive.log(1, 15);
-    archive.command(16, 40);
+    @Test
+    void shouldAcceptTheEpochsOfOneLeaderWithoutABarrier() throws IOException {
+        RestoreTestArchive archive = new RestoreTestArchive(ArchiveKeys.none());
+        archive.log(1, 15);
+        archive.command(16, 40);
 
-    assertThat(verify(archive, ArchiveKeys.none()).problems()).isEmpty();
-}
+        assertThat(verify(archive, ArchiveKeys.none()).problems()).isEmpty();
+    }
 }

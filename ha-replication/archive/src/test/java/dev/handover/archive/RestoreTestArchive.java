@@ -145,12 +145,13 @@ public final class RestoreTestArchive implements ArchiveStore {
     }
 
     /** Stores one command of this epoch. */
-Stored command(long index, long epoch) throws IOException {
-EntryWriter entries = new EntryWriter();
-entries.add(new LogEntry(index, epoch, time(index), LogEntry.Kind.COMMAND, 0, 0, 0, new byte[1]));
-return remember(writer.log(index, index, epoch, time(index), entries)); }
+    Stored command(long index, long epoch) throws IOException {
+        EntryWriter entries = new EntryWriter();
+        entries.add(new LogEntry(index, epoch, time(index), LogEntry.Kind.COMMAND, 0, 0, 0, new byte[1]));
+        return remember(writer.log(index, index, epoch, time(index), entries));
+    }
 
-/** As a node writes it: no sessions, then the commands, one in each line. */
+    /** As a node writes it: no sessions, then the commands, one in each line. */
     Stored snapshot(long index) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);

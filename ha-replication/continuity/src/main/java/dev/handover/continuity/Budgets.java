@@ -1,7 +1,5 @@
 package dev.handover.continuity;
 
-import java.util.ArrayList;
-import java.time.Duration;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.continuity.ErrorBudget.State;
@@ -14,6 +12,8 @@ import dev.handover.guard.Guard;
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -56,12 +56,14 @@ final class Budgets implements AutoCloseable {
     private Supplier<Optional<Boolean>> lastMinute = Optional::empty;
     private @Nullable RecordStore records;
     private @Nullable Registration timer;
-    private long minute; private boolean isDisposable; private final List<BudgetRecord> lasting = new ArrayList<>();
+    private long minute;
+    private boolean isDisposable;
+    private final List<BudgetRecord> lasting = new ArrayList<>();
 
-/** The minutes of an outage in which this process has started, and how many of them were counted. */
-private long outageMinutes;
+    /** The minutes of an outage in which this process has started, and how many of them were counted. */
+    private long outageMinutes;
 
-private long countedOutageMinutes;
+    private long countedOutageMinutes;
     private boolean closed;
 
     Budgets(Environment environment, NodeId self, Path directory, Consumer<ErrorBudget> alarmChanged) {
@@ -106,12 +108,16 @@ private long countedOutageMinutes;
     }
 
     /** Keeps the counts in the store from now on. Call it before the first budget is added. */
-synchronized void disposable() { isDisposable = true; }
+    synchronized void disposable() {
+        isDisposable = true;
+    }
 
-/** Counts the minutes for which this process has waited for its first leader as bad, once for all groups. */
-synchronized void startedInOutage(Duration time) { outageMinutes = Math.max(outageMinutes, time.toMinutes() + 1); }
+    /** Counts the minutes for which this process has waited for its first leader as bad, once for all groups. */
+    synchronized void startedInOutage(Duration time) {
+        outageMinutes = Math.max(outageMinutes, time.toMinutes() + 1);
+    }
 
-/** Returns a budget of calls, which is created unless it exists. */
+    /** Returns a budget of calls, which is created unless it exists. */
     ErrorBudget calls(String name, double percent, @Nullable Guard guard) {
         if (Objects.requireNonNull(name, "the name of an error budget").isBlank()
                 || name.length() > MAX_NAME
@@ -144,7 +150,12 @@ synchronized void startedInOutage(Duration time) { outageMinutes = Math.max(outa
             }
         }
         ErrorBudget added = new ErrorBudget(name, percent, guard, file.read(name, allowed, minute));
-        budgets.add(added); if (isDisposable && records != null) { BudgetRecord record = new BudgetRecord(environment, self, added); lasting.add(record); record.start(records); }
+        budgets.add(added);
+        if (isDisposable && records != null) {
+            BudgetRecord record = new BudgetRecord(environment, self, added);
+            lasting.add(record);
+            record.start(records);
+        }
         changed(added, State.UNKNOWN);
         share();
         return added;
@@ -186,14 +197,21 @@ synchronized void startedInOutage(Duration time) { outageMinutes = Math.max(outa
         minute = now;
         for (ErrorBudget budget : budgets) {
             if (budget.name().equals(MINUTES)) {
-                Optional<Boolean> served = lastMinute.get(); if (countedOutageMinutes == outageMinutes) { served.ifPresent(budget::record); } for (; countedOutageMinutes < outageMinutes; countedOutageMinutes++) { budget.record(false); }
+                Optional<Boolean> served = lastMinute.get();
+                if (countedOutageMinutes == outageMinutes) {
+                    served.ifPresent(budget::record);
+                }
+                for (; countedOutageMinutes < outageMinutes; countedOutageMinutes++) {
+                    budget.record(false);
+                }
             }
             State before = budget.state();
             budget.advanceTo(now);
             changed(budget, before);
         }
         share();
-        lasting.forEach(BudgetRecord::save); if (now % SAVE_MINUTES == 0) {
+        lasting.forEach(BudgetRecord::save);
+        if (now % SAVE_MINUTES == 0) {
             file.save(all());
         }
     }
@@ -241,7 +259,8 @@ synchronized void startedInOutage(Duration time) { outageMinutes = Math.max(outa
             if (!isRunning) {
                 return;
             }
-            budgets.forEach(budget -> budget.advanceTo(minute)); lasting.forEach(BudgetRecord::close);
+            budgets.forEach(budget -> budget.advanceTo(minute));
+            lasting.forEach(BudgetRecord::close);
         }
         share.close();
         holds.close();

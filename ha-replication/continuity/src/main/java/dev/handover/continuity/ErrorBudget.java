@@ -164,9 +164,13 @@ public final class ErrorBudget {
     }
 
     /** See {@link BurnRates#mergeHours}. */
-synchronized @Nullable String mergeHours(String shared) { String merged = rates.mergeHours(shared); verdict = judge(rates); return merged; }
+    synchronized @Nullable String mergeHours(String shared) {
+        String merged = rates.mergeHours(shared);
+        verdict = judge(rates);
+        return merged;
+    }
 
-synchronized void write(Map<String, @Nullable Object> fields) {
+    synchronized void write(Map<String, @Nullable Object> fields) {
         rates.write(fields);
     }
 

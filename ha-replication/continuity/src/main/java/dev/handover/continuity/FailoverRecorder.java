@@ -1,6 +1,5 @@
 package dev.handover.continuity;
 
-import java.time.temporal.ChronoUnit;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.continuity.internal.action.ActionLedger;
@@ -38,6 +37,7 @@ import dev.handover.logging.Loggers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -164,7 +164,8 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
      */
     public void disposable() {
         disposable = true;
-        incidents.disposable(); budgets.disposable();
+        incidents.disposable();
+        budgets.disposable();
         profiles.part(ClusterFacts.DISPOSABLE, () -> "true");
     }
 
@@ -264,7 +265,8 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
                 reads.suspect(event.group(), step.nanos());
             }
         } else if (event instanceof HaEvent.ConfigurationChanged changed) {
-            evidence.changed(event.group(), changed.configuration()); history(event.group()).joined(now);
+            evidence.changed(event.group(), changed.configuration());
+            history(event.group()).joined(now);
             history(event.group())
                     .leads(
                             changed.configuration().epoch(),
@@ -403,10 +405,17 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
 
         @Override
         public void stored(AuditTrail content) {
-            publishCheckpoint(content, due); for (Failover failover : due) { Failover.Measured measured = failover.measured();
-if (measured != null && !peers.hasMet(failover.from())) { // its reads count only from their first answer
-Duration outage = Duration.of(measured.recoveryMicros(), ChronoUnit.MICROS);
-if (outage.compareTo(targets.shortest()) > 0) { budgets.startedInOutage(outage); } } }
+            publishCheckpoint(content, due);
+            for (Failover failover : due) {
+                Failover.Measured measured = failover.measured();
+                if (measured != null
+                        && !peers.hasMet(failover.from())) { // its reads count only from their first answer
+                    Duration outage = Duration.of(measured.recoveryMicros(), ChronoUnit.MICROS);
+                    if (outage.compareTo(targets.shortest()) > 0) {
+                        budgets.startedInOutage(outage);
+                    }
+                }
+            }
             endDrill(content, due.size());
         }
     }
@@ -430,7 +439,9 @@ if (outage.compareTo(targets.shortest()) > 0) { budgets.startedInOutage(outage);
             String measured = failover.measured() == null
                     ? "not measured"
                     : failover.measured().recoveryMicros() / 1000 + " ms, "
-                            + (failover.mayHaveLostWrites() ? "writes may be" : failover.measured().lostEntries()) + " lost";
+                            + (failover.mayHaveLostWrites()
+                                    ? "writes may be"
+                                    : failover.measured().lostEntries()) + " lost";
             if (!FailureKinds.changesLeader(failover.failure())) {
                 LOG.info(
                         "[{} {}] recorded {}: {}, {}; checkpoint {}",

@@ -1,7 +1,5 @@
 package dev.handover.metrics;
 
-import java.util.Objects;
-import dev.handover.continuity.Trouble;
 import dev.handover.GroupId;
 import dev.handover.continuity.Availability;
 import dev.handover.continuity.Failure;
@@ -9,6 +7,7 @@ import dev.handover.continuity.GroupFigures;
 import dev.handover.continuity.Incident;
 import dev.handover.continuity.Proof;
 import dev.handover.continuity.Risk;
+import dev.handover.continuity.Trouble;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.internal.NodeEnvironments;
 import io.micrometer.core.instrument.Gauge;
@@ -19,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +61,8 @@ final class ContinuityMeters {
                 HandoverMeter.INCIDENTS_OPEN, node, registry, tags, it -> it.continuity().knownIncidents().stream()
                         .filter(Incident::isOpen)
                         .count()));
-        meters.add(gauge(HandoverMeter.LOSS_AGE, node, registry, tags, ContinuityMeters::lossAgeSeconds)); meters.add(gauge(HandoverMeter.ACTIONS_BLOCKED, node, registry, tags, ContinuityMeters::blockedActions));
+        meters.add(gauge(HandoverMeter.LOSS_AGE, node, registry, tags, ContinuityMeters::lossAgeSeconds));
+        meters.add(gauge(HandoverMeter.ACTIONS_BLOCKED, node, registry, tags, ContinuityMeters::blockedActions));
         meters.add(gauge(
                 HandoverMeter.CLOCK_ERROR,
                 node,
@@ -101,12 +102,17 @@ final class ContinuityMeters {
     }
 
     private static double lossAgeSeconds(HaNode node) {
-Instant now = NodeEnvironments.of(node).now();
-return node.continuity().knownIncidents().stream().flatMap(incident -> incident.troubles().stream())
-.filter(trouble -> trouble.kind() == Trouble.Kind.RESTARTED)
-.mapToDouble(trouble -> Math.max(0, seconds(Duration.between(Objects.requireNonNullElse(trouble.to(), now), now)))).min().orElse(Double.NaN); }
+        Instant now = NodeEnvironments.of(node).now();
+        return node.continuity().knownIncidents().stream()
+                .flatMap(incident -> incident.troubles().stream())
+                .filter(trouble -> trouble.kind() == Trouble.Kind.RESTARTED)
+                .mapToDouble(trouble ->
+                        Math.max(0, seconds(Duration.between(Objects.requireNonNullElse(trouble.to(), now), now))))
+                .min()
+                .orElse(Double.NaN);
+    }
 
-private static double blockedActions(HaNode node) {
+    private static double blockedActions(HaNode node) {
         return node.continuity().blockedActions().size();
     }
 

@@ -279,7 +279,12 @@ enum HandoverMeter {
             "failure",
             "node"),
     INCIDENTS_OPEN("handover.incidents.open", "incidents", "open incidents of the cluster", "node"),
-LOSS_AGE("handover.loss.age", "seconds", "time since a disposable group continued from a copy that may lack acknowledged writes; NaN if no incident has that", "node"),
+    LOSS_AGE(
+            "handover.loss.age",
+            "seconds",
+            "time since a disposable group continued from a copy that may lack acknowledged writes;"
+                    + " NaN if no recorded incident has one",
+            "node"),
     CLOCK_ERROR(
             "handover.clock.error",
             "seconds",

@@ -195,10 +195,16 @@ final class PrometheusFiles {
                         "Start no further node. Give the database or ZooKeeper its newest data back. See "
                                 + "docs/operations/runbook.md#the-database-was-restored or "
                                 + "docs/operations/zookeeper.md#zookeeper-is-lost-or-restored"),
-                new Alert("HandoverWritesMayBeLost", "In the last hour, a disposable group has continued from a copy that may lack acknowledged writes.",
-name(HandoverMeter.LOSS_AGE) + " < 3600", "0s", "critical", "acknowledged writes may be lost, as {{ $labels.node }} reports",
-"ha-admin proofs names the group and the time of its state. Check the writes after that time. " + "See docs/operations/losses.md"),
-new Alert(
+                new Alert(
+                        "HandoverWritesMayBeLost",
+                        "In the last hour, a disposable group has continued from a copy that may lack acknowledged writes.",
+                        name(HandoverMeter.LOSS_AGE) + " < 3600",
+                        "0s",
+                        "critical",
+                        "acknowledged writes may be lost, as {{ $labels.node }} reports",
+                        "ha-admin proofs names the group and the time of its state. Check the writes after that time. "
+                                + "See docs/operations/losses.md"),
+                new Alert(
                         "HandoverVotersLost",
                         "Most voters are missing. No failover is possible, but a group writes while its leader "
                                 + "and the followers that it waits for run.",

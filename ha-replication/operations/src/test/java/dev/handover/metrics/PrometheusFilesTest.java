@@ -107,8 +107,15 @@ class PrometheusFilesTest {
                 + series(
                         PrometheusFiles.name(HandoverMeter.STORE_ROLLED_BACK) + "{group=\"g\", node=\"a\"}",
                         "0x12 1x24")
+                + series(PrometheusFiles.name(HandoverMeter.LOSS_AGE) + "{node=\"a\"}", "4000x12 5x24")
                 + "    alert_rule_test:\n"
-                + none("60s", "HandoverStoreUnreachable") + none("60s", "HandoverStoreRolledBack")
+                + none("60s", "HandoverStoreUnreachable") + none("60s", "HandoverWritesMayBeLost")
+                + fires(
+                        "70s",
+                        "HandoverWritesMayBeLost",
+                        "{severity: critical, node: a}",
+                        "acknowledged writes may be lost, as a reports")
+                + none("60s", "HandoverStoreRolledBack")
                 + fires(
                         "80s",
                         "HandoverStoreUnreachable",

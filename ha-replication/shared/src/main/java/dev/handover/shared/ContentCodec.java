@@ -1,6 +1,5 @@
 package dev.handover.shared;
 
-import java.util.function.BiConsumer;
 import dev.handover.shared.LimitTable.LimitState;
 import dev.handover.shared.LockTable.Claim;
 import dev.handover.shared.LockTable.LockState;
@@ -13,6 +12,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * Snapshots of the shared state: the header of a {@link Request}, then items that begin with their kind, of which 0 is
@@ -152,15 +152,17 @@ final class ContentCodec {
     }
 
     /** Reads the items after the header, and keeps only the locks. Passes on the map and key of each entry. */
-static LockTable skim(DataInputStream in, BiConsumer<String, String> keys) throws IOException {
-SharedContent locks = SharedContent.EMPTY;
-for (int kind = in.readUnsignedByte(); kind != END; kind = in.readUnsignedByte()) {
- SharedContent item = read(in, kind, locks);
- item.maps().forEach((name, map) -> map.entries().forEach((key, entry) -> keys.accept(name, key)));
- locks = locks.withLocks(item.lockTable()); }
-return locks.lockTable(); }
+    static LockTable skim(DataInputStream in, BiConsumer<String, String> keys) throws IOException {
+        SharedContent locks = SharedContent.EMPTY;
+        for (int kind = in.readUnsignedByte(); kind != END; kind = in.readUnsignedByte()) {
+            SharedContent item = read(in, kind, locks);
+            item.maps().forEach((name, map) -> map.entries().forEach((key, entry) -> keys.accept(name, key)));
+            locks = locks.withLocks(item.lockTable());
+        }
+        return locks.lockTable();
+    }
 
-private static SharedContent read(DataInputStream in, int kind, SharedContent c) throws IOException {
+    private static SharedContent read(DataInputStream in, int kind, SharedContent c) throws IOException {
         String name = in.readUTF();
         switch (kind) {
             case ENTRY -> {

@@ -1,22 +1,23 @@
 package dev.handover.shared;
 
-import dev.handover.replication.internal.RestoreCleanup;
 import dev.handover.CommandRejectedException;
-import java.io.InputStream;
-import java.io.DataInputStream;
-import dev.handover.shared.internal.locks.JobLocks;
-import java.util.UUID;
-import java.util.Map;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.nio.ByteBuffer;
-import java.util.stream.Stream;
-import java.util.Set;
-import java.util.List;
-import java.util.TreeSet;
-import java.util.TreeMap;
-import java.util.Arrays;
+import dev.handover.replication.internal.RestoreCleanup;
 import dev.handover.shared.internal.adapters.SessionKeys;
+import dev.handover.shared.internal.locks.JobLocks;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Stream;
+
 /**
  * Internal: removes HTTP sessions, cache entries and held locks from a restored shared state. Each may have ended in
  * the changes that are lost. It keeps no values in memory, and has no commands for other state machines. No release
@@ -25,7 +26,8 @@ import dev.handover.shared.internal.adapters.SessionKeys;
  * @hidden
  */
 public final class SharedCleanup implements RestoreCleanup {
-    private static final byte[] HEADER = ByteBuffer.allocate(Integer.BYTES).putInt(RequestCodec.HEADER).array();
+    private static final byte[] HEADER =
+            ByteBuffer.allocate(Integer.BYTES).putInt(RequestCodec.HEADER).array();
 
     private final Set<UUID> processes = new TreeSet<>();
     private final Set<String> caches = new TreeSet<>();
@@ -39,7 +41,9 @@ public final class SharedCleanup implements RestoreCleanup {
     @Override
     public void snapshot(InputStream state) throws IOException {
         if (Arrays.equals(state.readNBytes(HEADER.length), HEADER)) {
-            ContentCodec.skim(new DataInputStream(state), this::stored).processes().forEach((id, process) -> processes.add(UUID.fromString(id)));
+            ContentCodec.skim(new DataInputStream(state), this::stored)
+                    .processes()
+                    .forEach((id, process) -> processes.add(UUID.fromString(id)));
         }
     }
 
@@ -66,7 +70,9 @@ public final class SharedCleanup implements RestoreCleanup {
             stored(set.map(), set.key());
         } else if (request instanceof Request.Atomic atomic) {
             for (Batch.Change change : atomic.batch().changes()) {
-                if (change instanceof Batch.Put put) { stored(put.map(), put.key()); }
+                if (change instanceof Batch.Put put) {
+                    stored(put.map(), put.key());
+                }
             }
         }
     }
@@ -74,7 +80,9 @@ public final class SharedCleanup implements RestoreCleanup {
     private void stored(String map, String key) {
         if (Caches.isCache(map)) {
             caches.add(map);
-        } else if (map.equals(SessionKeys.SESSIONS) || map.equals(SessionKeys.PRINCIPALS) || JobLocks.isHeldBy(map, key)) {
+        } else if (map.equals(SessionKeys.SESSIONS)
+                || map.equals(SessionKeys.PRINCIPALS)
+                || JobLocks.isHeldBy(map, key)) {
             keysByMap.computeIfAbsent(map, any -> new TreeSet<>()).add(key);
         }
     }
@@ -87,8 +95,10 @@ public final class SharedCleanup implements RestoreCleanup {
             requests.add(new Request.Alive(process)); // gives it a last command whose index is known
             requests.add(new Request.Gone(process, seen));
         }
-        caches.forEach(cache -> requests.add(new Request.Atomic(new Batch(List.of(), List.of(new Batch.Clear(cache))))));
-        keysByMap.forEach((map, keys) -> keys.forEach(key -> requests.add(new Request.Set(map, key, Request.Condition.NONE, 0, 0, null))));
+        caches.forEach(
+                cache -> requests.add(new Request.Atomic(new Batch(List.of(), List.of(new Batch.Clear(cache))))));
+        keysByMap.forEach((map, keys) ->
+                keys.forEach(key -> requests.add(new Request.Set(map, key, Request.Condition.NONE, 0, 0, null))));
         return requests.stream().map(Request::toBytes);
     }
 }

@@ -1,52 +1,68 @@
 package dev.handover.simulation;
 
-import dev.handover.continuity.ErrorBudget;
-import dev.handover.continuity.Continuity;
-import dev.handover.continuity.Proof;
-import dev.handover.continuity.Failure;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.handover.SeedRange;
+import dev.handover.Tier;
+import dev.handover.continuity.Continuity;
+import dev.handover.continuity.ErrorBudget;
+import dev.handover.continuity.Failure;
+import dev.handover.continuity.Proof;
 import java.util.ArrayList;
 import java.util.List;
-import dev.handover.Tier;
-import org.junit.jupiter.api.Timeout;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
 /** Disasters of disposable instances, under the workloads of each seed. Option: {@code disasters.seeds}. */
 @Tag(Tier.SLOW)
 @Timeout(3600)
 class DisposableDisastersTest {
     @Test
-    void shouldBeginANewHistoryIfTheArchiveIsAheadOfARestoredDatabase() { run(RestoreBesideArchive::new); }
+    void shouldBeginANewHistoryIfTheArchiveIsAheadOfARestoredDatabase() {
+        run(RestoreBesideArchive::new);
+    }
 
     @Test
-    void shouldLoseNothingToAPoisonCommand() { run(PoisonCommand::new); }
+    void shouldLoseNothingToAPoisonCommand() {
+        run(PoisonCommand::new);
+    }
 
     @Test
-void shouldRestoreIntoTheDatabase() { run(RestoreIntoDatabase::new); }
+    void shouldRestoreIntoTheDatabase() {
+        run(RestoreIntoDatabase::new);
+    }
 
-@Test
-void shouldKeepAnOutageAndTheErrorBudgetInTheFigures() {
-Procedure killAll = world -> {
- ErrorBudget before = world.running().get(0).node.continuity().budget("calls", 99);
- before.record(false);
- world.sleep(62_000);
- Disturbances.Period down = world.disturbances.begin(Disturbances.Kind.ALL_DOWN, world.machines());
- world.machines().forEach(Machine::kill); world.machines().forEach(Machine::start);
- world.awaitInSync(); down.close();
- Continuity next = world.running().get(0).node.continuity();
- ErrorBudget after = next.budget("calls", 99);
- world.sleep(6000);
+    @Test
+    void shouldKeepAnOutageAndTheErrorBudgetInTheFigures() {
+        Procedure killAll = world -> {
+            ErrorBudget before = world.running().get(0).node.continuity().budget("calls", 99);
+            before.record(false);
+            world.sleep(62_000);
+            Disturbances.Period down = world.disturbances.begin(Disturbances.Kind.ALL_DOWN, world.machines());
+            world.machines().forEach(Machine::kill);
+            world.machines().forEach(Machine::start);
+            world.awaitInSync();
+            down.close();
+            Continuity next = world.running().get(0).node.continuity();
+            ErrorBudget after = next.budget("calls", 99);
+            world.sleep(6000);
 
- assertThat(after.left()).isLessThan(1).isEqualTo(before.left());
- assertThat(next.knownProofs()).filteredOn(proof -> proof.failure() == Failure.KILLED).singleElement().satisfies(proof -> {
-  assertThat(proof.state()).isEqualTo(Proof.State.MISSED); assertThat(proof.recovery()).isGreaterThan(world.platform.lease); });
-};
-assertThat(Runs.run(-1, new World(-1, killAll, Plan::withoutFaults)).failure()).isNull();
-}
+            assertThat(after.left()).isLessThan(1).isEqualTo(before.left());
+            assertThat(next.knownProofs())
+                    .filteredOn(proof -> proof.failure() == Failure.KILLED)
+                    .singleElement()
+                    .satisfies(proof -> {
+                        assertThat(proof.state()).isEqualTo(Proof.State.MISSED);
+                        assertThat(proof.recovery()).isGreaterThan(world.platform.lease);
+                    });
+        };
+        assertThat(Runs.run(-1, new World(-1, killAll, Plan::withoutFaults)).failure())
+                .isNull();
+    }
 
-private static void run(Supplier<Procedure> procedure) {
+    private static void run(Supplier<Procedure> procedure) {
         SeedRange seeds = SeedRange.of("disasters.seeds", 4, 12, 200);
         List<String> failures = new ArrayList<>();
         for (long number = seeds.offset(); number < seeds.end(); number++) {

@@ -55,14 +55,17 @@ final class Histories {
     Consumer<GroupId> whenRestarted = group -> {};
 
     /** Whether instances have started from a restored database, and could not ask their archive yet (D9). */
-boolean isRestoreUnnoticed;
+    boolean isRestoreUnnoticed;
 
-Runnable afterStatement = () -> {};
+    Runnable afterStatement = () -> {};
 
-Histories(World world, SimulatedDatabase database) {
+    Histories(World world, SimulatedDatabase database) {
         this.world = world;
         this.database = database;
-        database.afterStatement(() -> { look(true); afterStatement.run(); });
+        database.afterStatement(() -> {
+            look(true);
+            afterStatement.run();
+        });
     }
 
     /** Notes that the database has gone back. */
@@ -113,7 +116,8 @@ Histories(World world, SimulatedDatabase database) {
             boolean isMember = before.isInSync(self(instance, group));
             if (isMember
                     && couldUseDatabase(instance, group, since)
-                    && !world.platform.wasRestoredSince(instance.startedNanos) && !isRestoreUnnoticed) {
+                    && !world.platform.wasRestoredSince(instance.startedNanos)
+                    && !isRestoreUnnoticed) {
                 world.simulator.fail(group + " begins a new history, although its member " + instance + " lives", null);
             }
         }

@@ -15,10 +15,10 @@ final class MailMachine implements StateMachine {
 
     static final long POISON = Long.MIN_VALUE;
 
-/** Whether this release throws on {@link #POISON}. */
-boolean failsOnPoison;
+    /** Whether this release throws on {@link #POISON}. */
+    boolean failsOnPoison;
 
-final List<Long> numbers = new ArrayList<>();
+    final List<Long> numbers = new ArrayList<>();
 
     /** The epochs in which this replica began to lead. */
     final List<Long> terms = new ArrayList<>();
@@ -40,7 +40,10 @@ final List<Long> numbers = new ArrayList<>();
 
     @Override
     public byte[] apply(Command command) {
-        if (failsOnPoison && decode(command.payload()) == POISON) { throw new IllegalStateException("poison"); } long id = outbox.add(command.payload());
+        if (failsOnPoison && decode(command.payload()) == POISON) {
+            throw new IllegalStateException("poison");
+        }
+        long id = outbox.add(command.payload());
         numbers.add(decode(command.payload()));
         return encode(id);
     }

@@ -1,10 +1,11 @@
 package dev.handover.simulation;
 
-import dev.handover.testkit.internal.SimulatedProcess;
-import java.util.List;
 import dev.handover.archive.internal.database.ArchiveTable;
 import dev.handover.simulation.Disturbances.Kind;
 import dev.handover.simulation.Disturbances.Period;
+import dev.handover.testkit.internal.SimulatedProcess;
+import java.util.List;
+
 /** A command stops all replicas while the archive lags. The corrected release has every acknowledged write. */
 @SuppressWarnings("try") // periods only have to be closed
 final class PoisonCommand implements Procedure {
@@ -20,7 +21,8 @@ final class PoisonCommand implements Procedure {
         world.sleep(Outages.ARCHIVE_RECOVERY_MILLIS);
         world.ledger.checkLoss();
         List<Machine> old = world.machines();
-        List<SimulatedProcess> lagging = world.running().stream().map(one -> one.process).toList();
+        List<SimulatedProcess> lagging =
+                world.running().stream().map(one -> one.process).toList();
         try (Period down = world.disturbances.begin(Kind.ALL_DOWN, old);
                 Period silence = world.disturbances.begin(Kind.SILENCE, old)) {
             world.platform.database.lock(ArchiveTable.NAME, lagging::contains);
@@ -48,8 +50,10 @@ final class PoisonCommand implements Procedure {
             instance.mails.failsOnPoison = true;
         }
         Instance caller = Plan.pick(world.random, world.running());
-        caller.spawn("poison", () -> caller.await("poison", () -> caller.mailLog.submit(MailMachine.encode(MailMachine.POISON))));
-        world.await(World.RECOVERY, () -> "a replica stops:" + world.describe(),
-            () -> world.running().stream().anyMatch(one -> one.mailLog.status().fault() != null));
+        caller.spawn(
+                "poison",
+                () -> caller.await("poison", () -> caller.mailLog.submit(MailMachine.encode(MailMachine.POISON))));
+        world.await(World.RECOVERY, () -> "a replica stops:" + world.describe(), () -> world.running().stream()
+                .anyMatch(one -> one.mailLog.status().fault() != null));
     }
 }

@@ -1,10 +1,11 @@
 package dev.handover.simulation;
 
-import java.util.List;
 import dev.handover.archive.internal.database.ArchiveTable;
-import dev.handover.testkit.internal.database.SimulatedDatabase;
 import dev.handover.simulation.Disturbances.Kind;
 import dev.handover.simulation.Disturbances.Period;
+import dev.handover.testkit.internal.database.SimulatedDatabase;
+import java.util.List;
+
 /**
  * The database returns from a backup while no instance runs, and the archive beside it has later entries (D9). That
  * archive may not answer at the start. The groups continue with the backup's state, in new histories.
@@ -17,7 +18,8 @@ final class RestoreBesideArchive implements Procedure {
     public void prepare(World world) {
         writesThrough = world.random.nextBoolean();
         world.leadingSite().archive = new ArchiveVolume(world);
-        world.leadingSite().settings.add(builder -> builder.archiveBesideTable(true).writeThrough(writesThrough));
+        world.leadingSite().settings.add(builder -> builder.archiveBesideTable(true)
+                .writeThrough(writesThrough));
     }
 
     @Override
@@ -41,12 +43,16 @@ final class RestoreBesideArchive implements Procedure {
             long restored = world.now();
             world.platform.restore(backup);
             start(world);
-            world.await(world.recovery(), () -> "all groups have a new history:" + world.describe(),
-                () -> world.groups.stream().allMatch(group -> world.platform.histories.hasRestartedSince(group, restored)));
+            world.await(
+                    world.recovery(),
+                    () -> "all groups have a new history:" + world.describe(),
+                    () -> world.groups.stream()
+                            .allMatch(group -> world.platform.histories.hasRestartedSince(group, restored)));
             world.awaitInSync();
-            world.platform.histories.isRestoreUnnoticed = false; world.ledger.checkLoss(
-                write -> write.acknowledgedNanos() > backedUp && write.beganNanos() < restored,
-                write -> write.beganNanos() > backedUp && write.beganNanos() < restored);
+            world.platform.histories.isRestoreUnnoticed = false;
+            world.ledger.checkLoss(
+                    write -> write.acknowledgedNanos() > backedUp && write.beganNanos() < restored,
+                    write -> write.beganNanos() > backedUp && write.beganNanos() < restored);
         }
     }
 
@@ -54,9 +60,13 @@ final class RestoreBesideArchive implements Procedure {
         boolean isArchiveAway = world.random.nextBoolean();
         world.platform.database.lock(ArchiveTable.NAME, any -> true); // a node does not start without its volume
         world.machines().forEach(Machine::start);
-        world.await(World.RECOVERY, () -> "all have started", () -> world.running().size() == world.machines().size());
+        world.await(
+                World.RECOVERY,
+                () -> "all have started",
+                () -> world.running().size() == world.machines().size());
         if (isArchiveAway) {
-            world.leadingSite().archive.mounted(false); world.platform.histories.isRestoreUnnoticed = true;
+            world.leadingSite().archive.mounted(false);
+            world.platform.histories.isRestoreUnnoticed = true;
         }
         world.platform.database.unlock(ArchiveTable.NAME);
         world.awaitService(World.RECONNECTION, "the restore");

@@ -1,25 +1,27 @@
 package dev.handover.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import javax.sql.DataSource;
+
+import dev.handover.archive.ArchiveSettings;
+import dev.handover.archive.ArchiveStore;
+import dev.handover.archive.internal.database.DatabaseArchiveStore;
 import dev.handover.archive.internal.database.ReplacedStates;
-import java.time.Instant;
-import dev.handover.replication.internal.recover.WantedState;
-import java.io.IOException;
+import dev.handover.archive.internal.restore.WantedState;
+import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.internal.recover.RefusalException;
 import dev.handover.replication.internal.recover.TableRestore;
-import java.time.Duration;
 import dev.handover.shared.SharedCleanup;
-import dev.handover.archive.ArchiveStore;
-import java.util.stream.Stream;
-import dev.handover.replication.database.DatabaseStore;
-import java.util.List;
-import java.util.Set;
-import dev.handover.testkit.internal.Simulator;
-import dev.handover.archive.internal.database.DatabaseArchiveStore;
-import dev.handover.archive.ArchiveSettings;
 import dev.handover.simulation.Disturbances.Kind;
 import dev.handover.simulation.Disturbances.Period;
+import dev.handover.testkit.internal.Simulator;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+
 /**
  * An operator restores disposable groups (D10): to an earlier time and perhaps back, or after the database is lost. The
  * command is killed at any moment, and repeated.
@@ -28,13 +30,18 @@ import dev.handover.simulation.Disturbances.Period;
 final class RestoreIntoDatabase implements Procedure {
     private static final long MOMENT_NANOS = Duration.ofMillis(100).toNanos();
 
-    private enum Source { OUTSIDE, TABLE, REPLACED }
+    private enum Source {
+        OUTSIDE,
+        TABLE,
+        REPLACED
+    }
 
     @Override
     public void prepare(World world) {
         boolean writesThrough = world.random.nextBoolean();
         world.leadingSite().archive = new ArchiveVolume(world);
-        world.leadingSite().settings.add(builder -> builder.archiveBesideTable(true).writeThrough(writesThrough));
+        world.leadingSite().settings.add(builder -> builder.archiveBesideTable(true)
+                .writeThrough(writesThrough));
     }
 
     @Override
@@ -52,16 +59,19 @@ final class RestoreIntoDatabase implements Procedure {
             long stopped = world.now();
             world.sleep(Outages.REACTION_MILLIS);
             boolean isLost = world.random.nextInt(3) == 0;
-            if (isLost) { world.platform.database.dropTables(); }
+            if (isLost) {
+                world.platform.database.dropTables();
+            }
             restore(world, Source.OUTSIDE, isLost ? null : Simulator.BEGINNING.plusNanos(wanted), isLost);
             start(world);
             if (isLost) {
-                world.ledger.checkLoss(write -> write.acknowledgedNanos() > safe && write.beganNanos() < stopped, write -> false);
+                world.ledger.checkLoss(
+                        write -> write.acknowledgedNanos() > safe && write.beganNanos() < stopped, write -> false);
             } else if (world.random.nextBoolean()) {
                 long margin = MOMENT_NANOS + (world.hasDriftingClocks() ? wanted / 10 : 0);
                 world.ledger.checkLoss(
-                    write -> write.acknowledgedNanos() > wanted - margin && write.beganNanos() < stopped,
-                    write -> write.beganNanos() > wanted + margin && write.beganNanos() < stopped);
+                        write -> write.acknowledgedNanos() > wanted - margin && write.beganNanos() < stopped,
+                        write -> write.beganNanos() > wanted + margin && write.beganNanos() < stopped);
             } else {
                 undo(world, ending == Outages.Ending.STOP ? stopped : safe, stopped);
             }
@@ -75,17 +85,19 @@ final class RestoreIntoDatabase implements Procedure {
         restore(world, Source.REPLACED, null, false);
         start(world);
         world.ledger.checkLoss(
-            write -> write.acknowledgedNanos() > safe && write.beganNanos() < undone,
-            write -> write.beganNanos() > stopped && write.beganNanos() < undone);
+                write -> write.acknowledgedNanos() > safe && write.beganNanos() < undone,
+                write -> write.beganNanos() > stopped && write.beganNanos() < undone);
     }
 
     /** Ends a quiet world: a restore of its archive must give exactly the numbers that the groups have. */
     static void checkAtEnd(World world) {
         List<Set<Long>> had = numbers(world);
-        world.groups.forEach(group -> ArchiveWorkload.awaitArchived(world, group, ArchiveWorkload.commitIndex(world, group)));
+        world.groups.forEach(
+                group -> ArchiveWorkload.awaitArchived(world, group, ArchiveWorkload.commitIndex(world, group)));
         world.note("the archive is restored");
         world.workloads.clear();
-        Stream.of(Kind.ALL_DOWN, Kind.SILENCE, Kind.LOSS).forEach(kind -> world.disturbances.begin(kind, world.machines()));
+        Stream.of(Kind.ALL_DOWN, Kind.SILENCE, Kind.LOSS)
+                .forEach(kind -> world.disturbances.begin(kind, world.machines()));
         world.machines().forEach(Machine::stop);
         restore(world, world.leadingSite().archive == null ? Source.TABLE : Source.OUTSIDE, null, false);
         world.leadingSite().settings.add(builder -> builder.archiveBesideTable(true));
@@ -95,7 +107,9 @@ final class RestoreIntoDatabase implements Procedure {
     }
 
     private static List<Set<Long>> numbers(World world) {
-        return world.groups.stream().map(group -> LedgerWorkload.numbers(world.running().get(0), group)).toList();
+        return world.groups.stream()
+                .map(group -> LedgerWorkload.numbers(world.running().get(0), group))
+                .toList();
     }
 
     private static void start(World world) {
@@ -109,9 +123,12 @@ final class RestoreIntoDatabase implements Procedure {
             DataSource database = world.platform.database.dataSource(session.process);
             try (DatabaseStore store = new DatabaseStore(database, Shell.CLUSTER);
                     ArchiveStore table = new DatabaseArchiveStore(database, Shell.CLUSTER)) {
-                ArchiveSettings archive = source == Source.OUTSIDE ? world.leadingSite().archive.settings(session.process)
-                    : ArchiveSettings.of(source == Source.TABLE ? table : new ReplacedStates(table, ReplacedStates.LOCATION));
-                TableRestore restore = new TableRestore(store, table, new WantedState(archive, List.of(), null, time), world::note);
+                ArchiveSettings archive = source == Source.OUTSIDE
+                        ? world.leadingSite().archive.settings(session.process)
+                        : ArchiveSettings.of(
+                                source == Source.TABLE ? table : new ReplacedStates(table, ReplacedStates.LOCATION));
+                TableRestore restore =
+                        new TableRestore(store, table, new WantedState(archive, List.of(), null, time), world::note);
                 restore.carryOut(restore.plan(null, onlyLost), SharedCleanup::new, group -> progress -> {});
                 return true;
             } catch (RefusalException e) {
@@ -121,7 +138,11 @@ final class RestoreIntoDatabase implements Procedure {
         Shell shell = new Shell(world, world.machines().get(0));
         int[] statementsLeft = {world.random.nextInt(50 * world.groups.size())};
         shell.attempt(session -> {
-            world.platform.histories.afterStatement = () -> { if (statementsLeft[0]-- == 0) { session.process.kill(); } };
+            world.platform.histories.afterStatement = () -> {
+                if (statementsLeft[0]-- == 0) {
+                    session.process.kill();
+                }
+            };
             return command.run(session);
         });
         world.platform.histories.afterStatement = () -> {};

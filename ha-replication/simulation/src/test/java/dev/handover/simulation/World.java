@@ -142,7 +142,11 @@ final class World implements AutoCloseable {
         counts.add(nameOf(procedure));
         procedure.run(this);
         faults.run(plan.faultTime().dividedBy(2));
-        checkServesAgain(); if (store == Store.DISPOSABLE) { RestoreIntoDatabase.checkAtEnd(this); } }
+        checkServesAgain();
+        if (store == Store.DISPOSABLE) {
+            RestoreIntoDatabase.checkAtEnd(this);
+        }
+    }
 
     private static String nameOf(Object part) {
         return part.getClass().getSimpleName();

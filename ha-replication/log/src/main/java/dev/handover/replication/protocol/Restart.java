@@ -110,8 +110,8 @@ final class Restart {
         }
         roles.leaveHistory();
         // D9: a leader keeps what it has inherited (L4), although that is not committed here yet
-long kept = leads ? Math.max(shared, state.commitIndex) : state.commitIndex;
-if (state.log.lastIndex() > kept) {
+        long kept = leads ? Math.max(shared, state.commitIndex) : state.commitIndex;
+        if (state.log.lastIndex() > kept) {
             // D4: a later leader may have replaced these entries, and given higher tokens and ids than they would get.
             // R3 does not hold across a rollback of the store, either.
             state.log.truncateFrom(kept + 1);

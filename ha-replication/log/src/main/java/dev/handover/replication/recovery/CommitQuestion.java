@@ -1,6 +1,5 @@
 package dev.handover.replication.recovery;
 
-import dev.handover.replication.register.internal.PolledRegisters;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.Registration;
@@ -13,6 +12,7 @@ import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.coordination.VersionedRecord;
 import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
+import dev.handover.replication.register.internal.PolledRegisters;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -52,9 +52,9 @@ public record CommitQuestion(UUID id, GroupId group) {
     private static final Duration REPEATED = Duration.ofSeconds(1);
 
     /** The same for a store that is polled: the leader finds the question, and then the tool finds the answer. */
-private static final Duration REPEATED_IF_POLLED = Duration.ofSeconds(6);
+    private static final Duration REPEATED_IF_POLLED = Duration.ofSeconds(6);
 
-private static final Duration CONFLICT_PAUSE = Duration.ofMillis(20);
+    private static final Duration CONFLICT_PAUSE = Duration.ofMillis(20);
 
     /**
      * What is known about the committed entries of a group.
@@ -124,7 +124,9 @@ private static final Duration CONFLICT_PAUSE = Duration.ofMillis(20);
                         noted(store, group, timeout),
                         "no running node of the group is known to the configuration store");
             }
-            RecordStore records = store.records(); Duration repeated = store instanceof PolledRegisters.Holder ? REPEATED_IF_POLLED : REPEATED; for (long left = timeout.toNanos(); left > 0; left = end - environment.nanoTime()) {
+            RecordStore records = store.records();
+            Duration repeated = store instanceof PolledRegisters.Holder ? REPEATED_IF_POLLED : REPEATED;
+            for (long left = timeout.toNanos(); left > 0; left = end - environment.nanoTime()) {
                 Duration turn = Duration.ofNanos(Math.min(left, repeated.toNanos()));
                 Optional<CommittedPosition> answer =
                         new CommitQuestion(environment.randomUuid(), group).ask(environment, records, turn);

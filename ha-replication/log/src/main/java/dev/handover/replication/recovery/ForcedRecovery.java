@@ -201,7 +201,7 @@ public final class ForcedRecovery implements Closeable {
         if (answer(environment, GroupKind.isDisposable(store, group), timeout, "read the configuration")) {
             throw new RecoveryRefusedException("group " + group + " is disposable, so its instances have no data"
                     + " directory. Start an instance: it continues from the archive by itself. For an earlier state,"
-+ " run 'ha-admin archive restore' without --to. To give up the state,"
+                    + " run 'ha-admin archive restore' without --to. To give up the state,"
                     + " or to give the group to nodes with data directories, stop all instances and run 'ha-admin"
                     + " group forget " + group + " " + store.adminOptions() + "' first. Nothing was changed");
         }

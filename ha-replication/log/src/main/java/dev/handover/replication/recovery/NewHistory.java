@@ -45,7 +45,9 @@ public final class NewHistory {
             List<InetSocketAddress> stopped,
             Duration timeout,
             @Nullable VersionedConfiguration found,
-            @Nullable CommittedPosition committed, boolean checksNodes) throws RecoveryRefusedException {
+            @Nullable CommittedPosition committed,
+            boolean checksNodes)
+            throws RecoveryRefusedException {
         this.environment = Environment.ofHolder(store);
         this.group = group;
         this.store = store;
@@ -54,7 +56,10 @@ public final class NewHistory {
         this.found = found;
         this.committed = committed;
         this.stopped = List.copyOf(stopped);
-        if (checksNodes) { checkNothingRuns(); } warning = checksNodes ? checkFormerLeader() : null;
+        if (checksNodes) {
+            checkNothingRuns();
+        }
+        warning = checksNodes ? checkFormerLeader() : null;
     }
 
     /**
@@ -85,18 +90,28 @@ public final class NewHistory {
             Duration timeout)
             throws RecoveryRefusedException {
         ForcedRecovery.checkHasDirectories(Environment.ofHolder(store), store, group, timeout);
-return read(group, store, others, stopped, timeout, true); }
+        return read(group, store, others, stopped, timeout, true);
+    }
 
     /**
      * Internal: reads what a restore into the database needs. Its caller checks the nodes, and makes the change.
      *
      * @hidden
      */
-public static NewHistory ofDisposable(GroupId group, ConfigurationStore store, Duration timeout) throws RecoveryRefusedException {
-return read(group, store, List.of(), List.of(), timeout, false); }
+    public static NewHistory ofDisposable(GroupId group, ConfigurationStore store, Duration timeout)
+            throws RecoveryRefusedException {
+        return read(group, store, List.of(), List.of(), timeout, false);
+    }
 
-private static NewHistory read(GroupId group, ConfigurationStore store, List<InetSocketAddress> others, List<InetSocketAddress> stopped, Duration timeout, boolean checksNodes) throws RecoveryRefusedException {
-Environment environment = Environment.ofHolder(store);
+    private static NewHistory read(
+            GroupId group,
+            ConfigurationStore store,
+            List<InetSocketAddress> others,
+            List<InetSocketAddress> stopped,
+            Duration timeout,
+            boolean checksNodes)
+            throws RecoveryRefusedException {
+        Environment environment = Environment.ofHolder(store);
         VersionedConfiguration found = ForcedRecovery.answer(
                         environment, store.read(group), timeout, "read the configuration")
                 .orElse(null);

@@ -1,8 +1,9 @@
 package dev.handover.replication.internal;
 
-import java.io.InputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.stream.Stream;
+
 /**
  * Reads a restored state of any group, and writes the commands that remove what must not return. They are ordinary
  * commands, so that earlier releases can start from the restored state. Not thread-safe.

@@ -1,12 +1,12 @@
 package dev.handover.archive.rehearsal;
 
-import dev.handover.replication.register.internal.PolledRegisters;
 import dev.handover.GroupId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.replication.recovery.CommitQuestion;
 import dev.handover.replication.recovery.CommittedPosition;
+import dev.handover.replication.register.internal.PolledRegisters;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class LiveGroup {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-/** Allows for a second question through a database. */
-private static final Duration POLLED_TIMEOUT = Duration.ofSeconds(12);
+    /** Allows for a second question through a database. */
+    private static final Duration POLLED_TIMEOUT = Duration.ofSeconds(12);
 
     private final Environment environment;
     private final @Nullable ConfigurationStore store;
@@ -52,7 +52,8 @@ private static final Duration POLLED_TIMEOUT = Duration.ofSeconds(12);
         }
         long begun = environment.nanoTime();
         try {
-            CommitQuestion.Answer answer = CommitQuestion.ask(store, group, store instanceof PolledRegisters.Holder ? POLLED_TIMEOUT : TIMEOUT);
+            CommitQuestion.Answer answer = CommitQuestion.ask(
+                    store, group, store instanceof PolledRegisters.Holder ? POLLED_TIMEOUT : TIMEOUT);
             committed = answer.committed();
             unknown = answer.unanswered();
             answered = true;

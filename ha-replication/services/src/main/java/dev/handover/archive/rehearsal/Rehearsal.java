@@ -1,20 +1,18 @@
 package dev.handover.archive.rehearsal;
 
-import dev.handover.shared.SharedCleanup;
-import dev.handover.archive.ArchiveSettings;
-import dev.handover.replication.register.internal.GroupKind;
-import dev.handover.archive.FileArchiveStore;
-import dev.handover.replication.internal.recover.WantedState;
-import dev.handover.replication.internal.recover.RestoredHistory;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.archive.ArchiveKeys;
+import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
+import dev.handover.archive.FileArchiveStore;
 import dev.handover.archive.Restore;
 import dev.handover.archive.RestoreHistory;
 import dev.handover.archive.RestorePlan;
 import dev.handover.archive.RestoreProgress;
 import dev.handover.archive.RestoreRefusedException;
+import dev.handover.archive.internal.restore.RestoredHistory;
+import dev.handover.archive.internal.restore.WantedState;
 import dev.handover.continuity.Continuity;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;
@@ -25,6 +23,8 @@ import dev.handover.replication.Consistency;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
+import dev.handover.replication.register.internal.GroupKind;
+import dev.handover.shared.SharedCleanup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -177,7 +177,10 @@ public final class Rehearsal {
         long begun = environment.nanoTime();
         // The group is asked after the newest state was found: what is acknowledged but not archived by then would be
         // lost.
-        ConfigurationStore store = live; Restored newest = store != null && isDisposable(store) ? restoreDisposable(store, asked::ask) : restore(archive, choice, asked::ask);
+        ConfigurationStore store = live;
+        Restored newest = store != null && isDisposable(store)
+                ? restoreDisposable(store, asked::ask)
+                : restore(archive, choice, asked::ask);
         Duration recovery = Duration.ofNanos(newest.servedNanos - begun).minus(asked.waited());
         Comparison comparison = compare(choice, history == null ? 0 : history.comparable(), newest.digest);
         LiveGroup.Loss loss = asked.loss(newest.lineage, newest.index, newest.time);
@@ -247,8 +250,11 @@ public final class Rehearsal {
                     0, "the archive has no snapshot yet whose state can also be reached by applying the log");
         }
         OptionalLong kept = restore(archive, choice.andThen(restore -> restore.toIndex(index)), () -> {}).digest;
-        OptionalLong replayed =
-                restore(archive, choice.andThen(restore -> restore.toIndex(index).replayed()), () -> {}).digest;
+        OptionalLong replayed = restore(
+                        archive,
+                        choice.andThen(restore -> restore.toIndex(index).replayed()),
+                        () -> {})
+                .digest;
         if (!kept.equals(replayed)) {
             throw new IOException("the restored state of group " + group + " differs from the live one: after entry "
                     + index + " the log leads to the digest " + replayed + ", and the snapshot of the live state has "
@@ -269,7 +275,8 @@ public final class Rehearsal {
      *
      * @param found called when the state was found in the archive
      */
-    private Restored restore(ArchiveStore source, Consumer<Restore> choice, Runnable found) throws IOException, RestoreRefusedException {
+    private Restored restore(ArchiveStore source, Consumer<Restore> choice, Runnable found)
+            throws IOException, RestoreRefusedException {
         Path temporary = createPrivateDirectory(parent());
         try (PrivateStore store = new PrivateStore(environment())) {
             Restore restore = Restore.from(source, group).keys(keys).node(NODE);
@@ -297,21 +304,33 @@ public final class Rehearsal {
     }
 
     private boolean isDisposable(ConfigurationStore store) {
-try { return answer(GroupKind.isDisposable(store, group), Duration.ofSeconds(10), "the configuration store"); }
-catch (IOException e) { LOG.warn("Group {} is rehearsed as one with data directories: {}", group, e.getMessage()); return false; } }
+        try {
+            return answer(GroupKind.isDisposable(store, group), Duration.ofSeconds(10), "the configuration store");
+        } catch (IOException e) {
+            LOG.warn("Group {} is rehearsed as one with data directories: {}", group, e.getMessage());
+            return false;
+        }
+    }
 
-/** Chooses and writes the new history as {@code ha-admin} does, with a directory in place of the table. */
-private Restored restoreDisposable(ConfigurationStore store, Runnable found) throws IOException, RestoreRefusedException {
-RestorePlan plan = WantedState.newest(ArchiveSettings.of(archive).withKeys(keys)).plan(group, store);
-found.run();
-Path temporary = createPrivateDirectory(parent());
-try (ArchiveStore scratch = FileArchiveStore.open(temporary)) {
- RestoredHistory.write(plan, plan.firstEpoch().epoch(), scratch, new SharedCleanup(), environment(), progress);
- Restored started = restore(scratch, restore -> restore.keys(ArchiveKeys.none()), () -> {});
- return new Restored(plan.lineage(), plan.loss().index(), plan.loss().time(), started.servedNanos, started.digest);
-} finally { delete(temporary); } }
+    /** Chooses and writes the new history as {@code ha-admin} does, with a directory in place of the table. */
+    private Restored restoreDisposable(ConfigurationStore store, Runnable found)
+            throws IOException, RestoreRefusedException {
+        RestorePlan plan =
+                WantedState.newest(ArchiveSettings.of(archive).withKeys(keys)).plan(group, store);
+        found.run();
+        Path temporary = createPrivateDirectory(parent());
+        try (ArchiveStore scratch = FileArchiveStore.open(temporary)) {
+            RestoredHistory.write(
+                    plan, plan.firstEpoch().epoch(), scratch, new SharedCleanup(), environment(), progress);
+            Restored started = restore(scratch, restore -> restore.keys(ArchiveKeys.none()), () -> {});
+            return new Restored(
+                    plan.lineage(), plan.loss().index(), plan.loss().time(), started.servedNanos, started.digest);
+        } finally {
+            delete(temporary);
+        }
+    }
 
-private Path parent() {
+    private Path parent() {
         return directory == null ? systemTemporary() : directory;
     }
 

@@ -1,7 +1,5 @@
 package dev.handover.takeover.bluegreen;
 
-import java.time.Instant;
-import dev.handover.replication.recovery.FirstEpoch;
 import dev.handover.OutcomeUnknownException;
 import dev.handover.Role;
 import dev.handover.coordination.RecordOutcome;
@@ -11,8 +9,10 @@ import dev.handover.event.EventBus;
 import dev.handover.event.HaEvent;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupStatus;
+import dev.handover.replication.recovery.FirstEpoch;
 import dev.handover.takeover.bluegreen.SwitchCore.Decision;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,12 +34,12 @@ final class Conductor {
     private static final Duration AGAIN = Duration.ofMillis(100);
 
     /** Ten minutes, in epochs that are derived from the clock. */
-private static final long RECENT_EPOCHS = 1200;
+    private static final long RECENT_EPOCHS = 1200;
 
-/** Instances that join after a restart use fewer epochs. */
-private static final long ORDINARY_EPOCHS = 20;
+    /** Instances that join after a restart use fewer epochs. */
+    private static final long ORDINARY_EPOCHS = 20;
 
-private final Instance instance;
+    private final Instance instance;
     private final SwitchCore core;
     private final Survey survey;
     private final @Nullable String initiallyLive;
@@ -216,9 +216,11 @@ private final Instance instance;
             return;
         }
         GroupStatus first = instance.logs().get(0).status();
-SwitchRecord raised = first.role() == Role.LEADER ? afterRestart(now, first.epoch(), evidence.at()) : null;
-if (raised != null) { offer(raised); }
-Decision decision = core.decide(now, evidence);
+        SwitchRecord raised = first.role() == Role.LEADER ? afterRestart(now, first.epoch(), evidence.at()) : null;
+        if (raised != null) {
+            offer(raised);
+        }
+        Decision decision = core.decide(now, evidence);
         SwitchRecord next = decision.record();
         if (!decision.waitsFor().isEmpty() || now.open() == null) {
             waitsFor = decision.waitsFor();
@@ -242,12 +244,23 @@ Decision decision = core.decide(now, evidence);
      * Returns the record with this epoch as its generation, if a restart or a recovery has just derived the epoch from
      * the clock; otherwise null. The store may have gone back while no instance ran, and lost higher generations.
      */
-static @Nullable SwitchRecord afterRestart(SwitchRecord old, long epoch, Instant now) {
-long byClock = FirstEpoch.floor(now);
-boolean isRestart = byClock > RECENT_EPOCHS && Math.abs(byClock - epoch) < RECENT_EPOCHS;
-return isRestart && epoch - old.generation() > ORDINARY_EPOCHS ? new SwitchRecord(old.groups(), old.live(), epoch, old.last(), old.history(), old.by(), old.nonce(), old.versions()) : null; }
+    static @Nullable SwitchRecord afterRestart(SwitchRecord old, long epoch, Instant now) {
+        long byClock = FirstEpoch.floor(now);
+        boolean isRestart = byClock > RECENT_EPOCHS && Math.abs(byClock - epoch) < RECENT_EPOCHS;
+        return isRestart && epoch - old.generation() > ORDINARY_EPOCHS
+                ? new SwitchRecord(
+                        old.groups(),
+                        old.live(),
+                        epoch,
+                        old.last(),
+                        old.history(),
+                        old.by(),
+                        old.nonce(),
+                        old.versions())
+                : null;
+    }
 
-/** Proposes a record that follows the present one, unless a proposal is under way. */
+    /** Proposes a record that follows the present one, unless a proposal is under way. */
     void offer(SwitchRecord next) {
         if (!proposing) {
             propose(version, next);

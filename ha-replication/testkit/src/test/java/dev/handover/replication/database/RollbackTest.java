@@ -1,7 +1,5 @@
 package dev.handover.replication.database;
 
-import dev.handover.replication.register.Register;
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,10 +10,12 @@ import dev.handover.ReplicaId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.StoreRefusedException;
+import dev.handover.replication.register.Register;
 import dev.handover.testkit.internal.database.SimulatedDatabase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A database that loses what it has committed is noticed, once, and the store continues. */
@@ -116,35 +116,47 @@ class RollbackTest extends DatabaseScenario {
         assertThat(seen).isEmpty();
     }
 
-@Test
-void shouldWriteTheNewestValueOfEachRecordBack() throws Exception {
-DatabaseStore stale = announced("a"); DatabaseStore store = announced("b");
-put(store, "r/run", "first"); put(store, "r/colour", "blue");
-SimulatedDatabase.Backup backup = database.backup();
-put(stale, "r/run", "second"); put(store, "r/run", "third"); put(store, "r/colour", "green"); put(store, "r/added", "later");
-List<String> seen = new ArrayList<>();
-store.registers().watch("r/colour", value -> seen.add(text(value)));
-pass(3600);
+    @Test
+    void shouldWriteTheNewestValueOfEachRecordBack() throws Exception {
+        DatabaseStore stale = announced("a");
+        DatabaseStore store = announced("b");
+        put(store, "r/run", "first");
+        put(store, "r/colour", "blue");
+        SimulatedDatabase.Backup backup = database.backup();
+        put(stale, "r/run", "second");
+        put(store, "r/run", "third");
+        put(store, "r/colour", "green");
+        put(store, "r/added", "later");
+        List<String> seen = new ArrayList<>();
+        store.registers().watch("r/colour", value -> seen.add(text(value)));
+        pass(3600);
 
-database.restore(backup);
-assertThat(Await.get(store.records().read("run")).orElseThrow().version()).isEqualTo(2);
-pass(10);
-assertThat(seen).containsExactly("green");
-DatabaseStore next = open();
-assertThat(Stream.of("r/run", "r/colour", "r/added").map(name -> text(next.registers().read(name).join()))).containsExactly("third", "green", "later");
-}
+        database.restore(backup);
+        assertThat(Await.get(store.records().read("run")).orElseThrow().version())
+                .isEqualTo(2);
+        pass(10);
+        assertThat(seen).containsExactly("green");
+        DatabaseStore next = open();
+        assertThat(Stream.of("r/run", "r/colour", "r/added")
+                        .map(name -> text(next.registers().read(name).join())))
+                .containsExactly("third", "green", "later");
+    }
 
-@Test
-void shouldKeepWhatWasWrittenAfterTheRollbackWithAHigherVersion() throws Exception {
-DatabaseStore store = announced("a");
-SimulatedDatabase.Backup backup = database.backup();
-put(store, "r/note", "one"); put(store, "r/note", "two");
-database.cut(process(store)); pass(6);
-database.restore(backup);
-put(open(), "r/note", "later");
-database.mend(process(store)); pass(10);
+    @Test
+    void shouldKeepWhatWasWrittenAfterTheRollbackWithAHigherVersion() throws Exception {
+        DatabaseStore store = announced("a");
+        SimulatedDatabase.Backup backup = database.backup();
+        put(store, "r/note", "one");
+        put(store, "r/note", "two");
+        database.cut(process(store));
+        pass(6);
+        database.restore(backup);
+        put(open(), "r/note", "later");
+        database.mend(process(store));
+        pass(10);
 
-Register found = Await.get(store.registers().read("r/note"));
-assertThat(text(found)).isEqualTo("later"); assertThat(found.version()).isEqualTo(2);
-}
+        Register found = Await.get(store.registers().read("r/note"));
+        assertThat(text(found)).isEqualTo("later");
+        assertThat(found.version()).isEqualTo(2);
+    }
 }

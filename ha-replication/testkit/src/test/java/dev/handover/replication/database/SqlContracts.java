@@ -171,14 +171,25 @@ abstract class SqlContracts extends StoreContracts {
                 .isEqualTo(new RecordOutcome.Applied(0));
     }
 
-@Test
-void shouldPutARowBackAsItWas() throws Exception {
-StoreTable table = JdbcStoreTable.source(new JdbcSource(database())).open("shop");
-try { table.create();
-Row base = null;
-for (Row row : List.of(new Row("r/a", 7, 70, 1_800_000_000_000L, false, new byte[] {1}), new Row("r/a", 9, 90, 1_800_000_000_009L, false, new byte[] {2}), new Row("r/a", 10, 100, 1_800_000_000_010L, true, null))) {
-assertThat(table.put(row, base)).isTrue(); assertThat(table.put(row, base)).isFalse();
-assertThat(table.select(ALL, ALL).rows().get("r/a")).usingRecursiveComparison().isEqualTo(row);
-base = row; }
-} finally { table.close(); } }
+    @Test
+    void shouldPutARowBackAsItWas() throws Exception {
+        StoreTable table = JdbcStoreTable.source(new JdbcSource(database())).open("shop");
+        try {
+            table.create();
+            Row base = null;
+            for (Row row : List.of(
+                    new Row("r/a", 7, 70, 1_800_000_000_000L, false, new byte[] {1}),
+                    new Row("r/a", 9, 90, 1_800_000_000_009L, false, new byte[] {2}),
+                    new Row("r/a", 10, 100, 1_800_000_000_010L, true, null))) {
+                assertThat(table.put(row, base)).isTrue();
+                assertThat(table.put(row, base)).isFalse();
+                assertThat(table.select(ALL, ALL).rows().get("r/a"))
+                        .usingRecursiveComparison()
+                        .isEqualTo(row);
+                base = row;
+            }
+        } finally {
+            table.close();
+        }
+    }
 }

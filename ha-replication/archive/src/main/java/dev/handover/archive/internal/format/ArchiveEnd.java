@@ -1,9 +1,10 @@
 package dev.handover.archive.internal.format;
 
-import org.jspecify.annotations.Nullable;
 import dev.handover.replication.protocol.SnapshotPosition;
-import java.util.stream.Stream;
 import java.util.Comparator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The last entry of an archived history, as the name of its object describes it. Epochs and timestamps never decrease
  * along a log, so one entry of a replica shows whether both have the same log (D9).

@@ -1,15 +1,16 @@
 package dev.handover.archive.internal.upload;
 
-import dev.handover.replication.storage.SnapshotInfo;
-import org.jspecify.annotations.Nullable;
-import dev.handover.replication.protocol.SnapshotPosition;
-import dev.handover.archive.internal.store.BlockedException;
 import dev.handover.Configuration;
-import dev.handover.archive.internal.format.ArchiveEnd;
-import java.io.IOException;
 import dev.handover.archive.ArchiveSource;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.archive.internal.format.ArchiveEnd;
 import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.store.BlockedException;
+import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.SnapshotPosition;
+import dev.handover.replication.storage.SnapshotInfo;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Proves that the end of an archived history belongs to this replica's log, before anything is added to it (D9). After
  * a restore of the database, a disposable group may use indexes again that an archive outside already has. The table

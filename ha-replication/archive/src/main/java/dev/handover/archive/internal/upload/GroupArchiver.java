@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupArchiver implements UploadProgress {
     private static final long LEAST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
-private static final long PROOF_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long PROOF_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     /** The archive is reported to be behind after this time. */
     static final long BEHIND_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -166,8 +166,11 @@ private static final long PROOF_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
      * Blocks. Returns whether the store can restore the present history through it.
      */
     public boolean complete(long index) throws IOException {
-        Configuration configuration = source.lastConfiguration(); if (configuration == null) { configuration = lastConfiguration; }
-if (configuration == null || !new ContinuationProof(group).holds(configuration)) {
+        Configuration configuration = source.lastConfiguration();
+        if (configuration == null) {
+            configuration = lastConfiguration;
+        }
+        if (configuration == null || !new ContinuationProof(group).holds(configuration)) {
             return false;
         }
         ArchiveHistory listed = ArchiveHistory.list(group.store(), source.group(), configuration.lineage());
@@ -291,10 +294,12 @@ if (configuration == null || !new ContinuationProof(group).holds(configuration))
         lastConfiguration = configuration;
         int rank = last ? 0 : rank(configuration);
         boolean verifies = isUnverified.getAndSet(false);
-        try { if (!history.proof().holds(configuration)) { // D9: no upload without the proof
- isUnverified.compareAndSet(false, verifies);
- return PROOF_WAIT_NANOS; }
-if (verifies) {
+        try {
+            if (!history.proof().holds(configuration)) { // D9: no upload without the proof
+                isUnverified.compareAndSet(false, verifies);
+                return PROOF_WAIT_NANOS;
+            }
+            if (verifies) {
                 history.catchUp();
                 forgetUploader();
             }

@@ -26,7 +26,7 @@ final class HistoryProgress {
 
     private final ArchivedGroup group;
     private final @Nullable UUID lineage;
-private final ContinuationProof proof;
+    private final ContinuationProof proof;
 
     private volatile long archivedTo;
     /** Whether the store has been listed, so that {@link #archivedTo} is known. */
@@ -59,14 +59,17 @@ private final ContinuationProof proof;
      */
     HistoryProgress(ArchivedGroup group, @Nullable UUID lineage, long completeNanos) {
         this.group = group;
-        this.lineage = lineage; proof = new ContinuationProof(group);
+        this.lineage = lineage;
+        proof = new ContinuationProof(group);
         this.completeNanos = completeNanos;
         knownNanos = completeNanos;
     }
 
-    ContinuationProof proof() { return proof; }
+    ContinuationProof proof() {
+        return proof;
+    }
 
-boolean isOf(UUID other) {
+    boolean isOf(UUID other) {
         return other.equals(lineage);
     }
 

@@ -85,9 +85,11 @@ public record Failover(
     public record Identity(GroupId group, long epoch, long atMillis) {}
 
     /** Returns whether the group has continued from a copy that may lack an unknown number of writes. */
-public boolean mayHaveLostWrites() { return detail.startsWith("restarted with the state of"); }
+    public boolean mayHaveLostWrites() {
+        return detail.startsWith("restarted with the state of");
+    }
 
-Identity identity() {
+    Identity identity() {
         return new Identity(group, epoch, at.toEpochMilli());
     }
 

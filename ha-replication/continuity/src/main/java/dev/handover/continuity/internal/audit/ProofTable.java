@@ -39,7 +39,10 @@ public final class ProofTable {
         boolean elsewhere = earlier.failure() == Failure.STORE_AWAY // each node observes this failure separately
                 || !earlier.group().equals(later.group());
         boolean together = elsewhere && earlier.at().plus(TOGETHER).isAfter(later.at());
-        if (together && earlier.mayHaveLostWrites() != later.mayHaveLostWrites()) { return earlier.mayHaveLostWrites() ? earlier : later; } boolean worse = before.lostEntries() != after.lostEntries()
+        if (together && earlier.mayHaveLostWrites() != later.mayHaveLostWrites()) {
+            return earlier.mayHaveLostWrites() ? earlier : later;
+        }
+        boolean worse = before.lostEntries() != after.lostEntries()
                 ? before.lostEntries() > after.lostEntries()
                 : before.recoveryMicros() > after.recoveryMicros();
         return together && worse ? earlier : later;
@@ -104,7 +107,8 @@ public final class ProofTable {
             return Proof.State.UNPROVEN;
         } else if (measured.lostEntries() > 0
                         && last.failure() != Failure.RESTORED // an archive is always slightly behind
-                || last.mayHaveLostWrites() || target != null && recovery.compareTo(target) > 0) {
+                || last.mayHaveLostWrites()
+                || target != null && recovery.compareTo(target) > 0) {
             return Proof.State.MISSED;
         } else if (last.at().plus(targets.maxAge()).isBefore(now)) {
             return Proof.State.TOO_OLD;

@@ -1,8 +1,8 @@
 package dev.handover.continuity.internal.budget;
 
-import java.util.LinkedHashMap;
-import dev.handover.evidence.FlatJson;
 import dev.handover.continuity.internal.budget.EventCounts.Sum;
+import dev.handover.evidence.FlatJson;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -44,8 +44,8 @@ public final class BurnRates {
     private final EventCounts minutes;
     private final EventCounts hours;
 
-/** The highest counts of all instances. They are kept apart, so that no event is counted twice. */
-private @Nullable EventCounts sharedHours;
+    /** The highest counts of all instances. They are kept apart, so that no event is counted twice. */
+    private @Nullable EventCounts sharedHours;
 
     public BurnRates(double allowed, long minute) {
         this(allowed, new EventCounts(MINUTES, minute), new EventCounts(HOURS, minute / HOUR));
@@ -112,7 +112,9 @@ private @Nullable EventCounts sharedHours;
 
     /** Returns the share of the budget that is left, negative if it is overdrawn; NaN without an event. */
     public double left() {
-        EventCounts counted = sharedHours == null ? hours : sharedHours; counted.merge(hours); Sum sum = counted.total();
+        EventCounts counted = sharedHours == null ? hours : sharedHours;
+        counted.merge(hours);
+        Sum sum = counted.total();
         return 1 - (double) sum.bad() / sum.all() / allowed * Math.min(HOURS, sum.measured()) / HOURS;
     }
 
@@ -123,14 +125,19 @@ private @Nullable EventCounts sharedHours;
      * @return the merged hours; null if they add nothing of importance
      * @throws IllegalArgumentException if the text is damaged
      */
-public @Nullable String mergeHours(String shared) {
-EventCounts merged = shared.isEmpty() ? new EventCounts(HOURS, 0) : EventCounts.read(HOURS, "hour", FlatJson.read(shared));
-sharedHours = merged;
-if (!merged.merge(hours)) { return null; }
-Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-merged.write("hour", fields); return FlatJson.write(fields); }
+    public @Nullable String mergeHours(String shared) {
+        EventCounts merged =
+                shared.isEmpty() ? new EventCounts(HOURS, 0) : EventCounts.read(HOURS, "hour", FlatJson.read(shared));
+        sharedHours = merged;
+        if (!merged.merge(hours)) {
+            return null;
+        }
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        merged.write("hour", fields);
+        return FlatJson.write(fields);
+    }
 
-public void write(Map<String, @Nullable Object> fields) {
+    public void write(Map<String, @Nullable Object> fields) {
         minutes.write("minute", fields);
         hours.write("hour", fields);
     }

@@ -75,20 +75,23 @@ final class EventCounts {
     }
 
     /** Takes the higher counts of each period. Returns whether that has added a period or a bad event. */
-boolean merge(EventCounts other) {
-moveTo(Math.max(period, other.period)); boolean hasMore = false;
-for (int age = 0; age < all.length; age++) {
- int own = index(age);
- long otherAge = age + other.period - period;
- boolean isKnown = otherAge >= 0 && otherAge < other.all.length;
- long otherAll = isKnown ? other.all[other.index((int) otherAge)] : NOT_MEASURED;
- long otherBad = isKnown ? other.bad[other.index((int) otherAge)] : 0;
- hasMore |= otherBad > bad[own] || all[own] == NOT_MEASURED && otherAll != NOT_MEASURED;
- all[own] = Math.max(all[own], otherAll);
- bad[own] = Math.max(bad[own], otherBad); }
-return hasMore; }
+    boolean merge(EventCounts other) {
+        moveTo(Math.max(period, other.period));
+        boolean hasMore = false;
+        for (int age = 0; age < all.length; age++) {
+            int own = index(age);
+            long otherAge = age + other.period - period;
+            boolean isKnown = otherAge >= 0 && otherAge < other.all.length;
+            long otherAll = isKnown ? other.all[other.index((int) otherAge)] : NOT_MEASURED;
+            long otherBad = isKnown ? other.bad[other.index((int) otherAge)] : 0;
+            hasMore |= otherBad > bad[own] || all[own] == NOT_MEASURED && otherAll != NOT_MEASURED;
+            all[own] = Math.max(all[own], otherAll);
+            bad[own] = Math.max(bad[own], otherBad);
+        }
+        return hasMore;
+    }
 
-private int index(int age) {
+    private int index(int age) {
         return Math.floorMod(at - age, all.length);
     }
 

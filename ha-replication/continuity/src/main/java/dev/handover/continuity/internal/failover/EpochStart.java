@@ -33,9 +33,11 @@ public record EpochStart(Identity identity, long index, long knownIndex, String 
     }
 
     /** Returns whether a disposable group continues after all its members were lost. */
-boolean isRestart() { return reason.startsWith("restarted") || reason.equals("continued from the database"); }
+    boolean isRestart() {
+        return reason.startsWith("restarted") || reason.equals("continued from the database");
+    }
 
-boolean isSiteLost() {
+    boolean isSiteLost() {
         return reason.startsWith("site lost");
     }
 

@@ -59,8 +59,8 @@ public final class LeaderHistory {
     /** The leadership before the waiting ones. */
     private @Nullable EpochStart before;
 
-/** When this process first learned of a configuration of the group. */
-private @Nullable Long joinedNanos;
+    /** When this process first learned of a configuration of the group. */
+    private @Nullable Long joinedNanos;
 
     /** @param disposable whether the nodes of the group are disposable */
     public LeaderHistory(GroupId group, NodeId self, boolean disposable) {
@@ -86,9 +86,13 @@ private @Nullable Long joinedNanos;
     }
 
     /** Notes that this process knows the group at this time. */
-public synchronized void joined(long nanos) { if (joinedNanos == null) { joinedNanos = nanos; } }
+    public synchronized void joined(long nanos) {
+        if (joinedNanos == null) {
+            joinedNanos = nanos;
+        }
+    }
 
-/** Adds a step of this node towards the leadership. */
+    /** Adds a step of this node towards the leadership. */
     public synchronized void stepped(TakeOver step) {
         steps.addLast(step);
         if (steps.size() > MAX_KEPT) {
@@ -151,16 +155,22 @@ public synchronized void joined(long nanos) { if (joinedNanos == null) { joinedN
     }
 
     private @Nullable NodeId leaderBefore(EpochStart led, @Nullable EpochStart previous) {
-Map.Entry<Long, LeaderSeen> replaced = leaders.lowerEntry(led.identity().epoch());
-if (led.isRestart() && replaced != null) { return replaced.getValue().node(); }
-return led.from() != null ? led.from() : previous == null ? null : leader(previous, led); }
+        Map.Entry<Long, LeaderSeen> replaced = leaders.lowerEntry(led.identity().epoch());
+        if (led.isRestart() && replaced != null) {
+            return replaced.getValue().node();
+        }
+        return led.from() != null ? led.from() : previous == null ? null : leader(previous, led);
+    }
 
-/** Returns since when this process has waited for a restart; null if it has not. The outage may be older. */
-private @Nullable Long awaitedSinceNanos(EpochStart led, NodeId from, PeerConnections peers) {
-if (!led.isRestart() || leaders.lowerKey(led.identity().epoch()) == null || peers.isConnected(from)) { return null; }
-return peers.hasMet(from) ? peers.lostNanos(from) : joinedNanos; }
+    /** Returns since when this process has waited for a restart; null if it has not. The outage may be older. */
+    private @Nullable Long awaitedSinceNanos(EpochStart led, NodeId from, PeerConnections peers) {
+        if (!led.isRestart() || leaders.lowerKey(led.identity().epoch()) == null || peers.isConnected(from)) {
+            return null;
+        }
+        return peers.hasMet(from) ? peers.lostNanos(from) : joinedNanos;
+    }
 
-private boolean keptLeader(long fromEpoch, long toEpoch) {
+    private boolean keptLeader(long fromEpoch, long toEpoch) {
         Map.Entry<Long, LeaderSeen> first = leaders.floorEntry(fromEpoch);
         Long seenEpoch = leaders.ceilingKey(toEpoch); // a replica does not see every configuration
         return first != null
@@ -187,10 +197,22 @@ private boolean keptLeader(long fromEpoch, long toEpoch) {
             @Nullable NodeId to,
             PeerConnections peers,
             @Nullable ProbeResults reads) {
-        Identity identity = led.identity(); Long since = awaitedSinceNanos(led, from, peers);
-if (since != null && led.seenNanos() - since > 0) {
-long micros = TimeUnit.NANOSECONDS.toMicros(led.seenNanos() - since);
-return new Failover(Failure.KILLED, false, group, from, to, identity.epoch(), Instant.ofEpochMilli(identity.atMillis()), new Failover.Measured(null, null, micros, led.knownIndex(), 0), led.reason(), self); }
+        Identity identity = led.identity();
+        Long since = awaitedSinceNanos(led, from, peers);
+        if (since != null && led.seenNanos() - since > 0) {
+            long micros = TimeUnit.NANOSECONDS.toMicros(led.seenNanos() - since);
+            return new Failover(
+                    Failure.KILLED,
+                    false,
+                    group,
+                    from,
+                    to,
+                    identity.epoch(),
+                    Instant.ofEpochMilli(identity.atMillis()),
+                    new Failover.Measured(null, null, micros, led.knownIndex(), 0),
+                    led.reason(),
+                    self);
+        }
         return new Failover(
                 led.isSiteLost() ? Failure.SITE_LOST : seen.failure(),
                 false,

@@ -43,13 +43,13 @@ public record ClusterFacts(
     /** Name of the part of a profile that marks its node as disposable. */
     public static final String DISPOSABLE = "handover.disposable";
 
-/** Name of the part with a line for each kind of a disposable node's groups with state: what they guarantee. */
-public static final String GUARANTEES = "handover.guarantees";
+    /** Name of the part with a line for each kind of a disposable node's groups with state: what they guarantee. */
+    public static final String GUARANTEES = "handover.guarantees";
 
-/** Name of the part that says which groups can lose writes if all members are killed, or {@link #LOSES_NOTHING}. */
-public static final String LOSES = "handover.loses";
+    /** Name of the part that says which groups can lose writes if all members are killed, or {@link #LOSES_NOTHING}. */
+    public static final String LOSES = "handover.loses";
 
-public static final String LOSES_NOTHING = "(nothing)";
+    public static final String LOSES_NOTHING = "(nothing)";
 
     /** A running node writes its profile every hour. An older one is that of a release that it ran before. */
     private static final Duration VALID = Duration.ofDays(1);
@@ -87,10 +87,14 @@ public static final String LOSES_NOTHING = "(nothing)";
     }
 
     /** Returns whether a group can lose writes if all its members are killed while this node leads. */
-public static boolean mayLoseWrites(Profile profile, GroupId group) {
-return profile.part(LOSES).map(names -> List.of(names.split(" ", -1))).map(names -> names.contains(group.value()) || names.contains("*")).orElse(true); }
+    public static boolean mayLoseWrites(Profile profile, GroupId group) {
+        return profile.part(LOSES)
+                .map(names -> List.of(names.split(" ", -1)))
+                .map(names -> names.contains(group.value()) || names.contains("*"))
+                .orElse(true);
+    }
 
-/** Returns whether the node runs and is disposable. */
+    /** Returns whether the node runs and is disposable. */
     public boolean isDisposable(NodeId node) {
         Member member = members.get(node);
         return member != null && "true".equals(member.attributes().get(MemberAttributes.DISPOSABLE));

@@ -120,7 +120,10 @@ final class CopyRisks {
                 Risk.Kind.ONE_COPY,
                 placement.absent().isEmpty() ? Loopback.severity(facts) : Risk.Severity.CRITICAL,
                 subject,
-                "node " + placement.copies().get(0) + " is the only in-sync replica that runs. If it fails, " + (facts.isDisposable(placement.copies().get(0)) ? "calls fail until another instance has continued from the archive" : "no other node takes over, and if its disk is lost, so are acknowledged writes"),
+                "node " + placement.copies().get(0) + " is the only in-sync replica that runs. If it fails, "
+                        + (facts.isDisposable(placement.copies().get(0))
+                                ? "calls fail until another instance has continued from the archive"
+                                : "no other node takes over, and if its disk is lost, so are acknowledged writes"),
                 remedy);
     }
 
@@ -142,7 +145,11 @@ final class CopyRisks {
                         Risk.Kind.ONE_HOST,
                         Loopback.severity(facts),
                         RiskText.named("group", groups),
-                        problem(placement, most, groups, "on the host of " + most.get(0).node() + " ("
+                        problem(
+                                placement,
+                                most,
+                                groups,
+                                "on the host of " + most.get(0).node() + " ("
                                         + most.get(0).host() + ")"),
                         remedy(facts, placement, most, "host")));
     }
@@ -153,7 +160,11 @@ final class CopyRisks {
                         Risk.Kind.ONE_ZONE,
                         Risk.Severity.WARNING,
                         RiskText.named("group", groups),
-                        problem(placement, most, groups, "in zone " + most.get(0).zone()),
+                        problem(
+                                placement,
+                                most,
+                                groups,
+                                "in zone " + most.get(0).zone()),
                         remedy(facts, placement, most, "zone") + "; handover.zone names a node's zone"));
     }
 
@@ -162,12 +173,17 @@ final class CopyRisks {
                 + (most.size() == placement.copies().size()
                         ? "no other in-sync replica runs"
                         : "a write is acknowledged when " + placement.quorum() + " replicas have it")
-                + ". If they fail together, " + consequence(most, groups); }
+                + ". If they fail together, " + consequence(most, groups);
+    }
 
-private static String consequence(List<Profile> nodes, List<GroupId> groups) {
-boolean loses = nodes.stream().anyMatch(node -> groups.stream().anyMatch(group -> ClusterFacts.mayLoseWrites(node, group)));
-return (ClusterFacts.isDisposable(nodes.get(0)) ? "calls fail until another instance has continued" : "no other node takes over")
-+ (loses ? ", and acknowledged writes can be lost" : ". No write is lost"); }
+    private static String consequence(List<Profile> nodes, List<GroupId> groups) {
+        boolean loses = nodes.stream()
+                .anyMatch(node -> groups.stream().anyMatch(group -> ClusterFacts.mayLoseWrites(node, group)));
+        return (ClusterFacts.isDisposable(nodes.get(0))
+                        ? "calls fail until another instance has continued"
+                        : "no other node takes over")
+                + (loses ? ", and acknowledged writes can be lost" : ". No write is lost");
+    }
 
     private static String remedy(ClusterFacts facts, Placement placement, List<Profile> most, String place) {
         if (facts.isDisposable(most.get(0).node())) {

@@ -90,18 +90,22 @@ class LeaderHistoryTest {
         return due.get(0);
     }
 
-@Test
-void shouldMeasureARestartFromTheStartOfAnInstanceThatHasMetNoLeader() {
-String reason = "restarted with the state of 2027-01-04T08:00:00Z";
-history.joined(1000 * MILLI); history.joined(45_000 * MILLI);
-history.leads(7, B, reason);
-history.led(new EpochStart(new Failover.Identity(GROUP, 7, 45_000), 10, 9, reason, 45_000 * MILLI));
-AvailabilityFile file = new AvailabilityFile(Environment.SYSTEM, B, directory);
-AvailabilityProbe reads = new AvailabilityProbe(Environment.SYSTEM, group -> null, Duration.ofSeconds(1), file);
-List<Failover> due = new ArrayList<>();
-history.collect(AuditTrail.begin(0), new PeerConnections(), reads, 50_000 * MILLI, due);
+    @Test
+    void shouldMeasureARestartFromTheStartOfAnInstanceThatHasMetNoLeader() {
+        String reason = "restarted with the state of 2027-01-04T08:00:00Z";
+        history.joined(1000 * MILLI);
+        history.joined(45_000 * MILLI);
+        history.leads(7, B, reason);
+        history.led(new EpochStart(new Failover.Identity(GROUP, 7, 45_000), 10, 9, reason, 45_000 * MILLI));
+        AvailabilityFile file = new AvailabilityFile(Environment.SYSTEM, B, directory);
+        AvailabilityProbe reads = new AvailabilityProbe(Environment.SYSTEM, group -> null, Duration.ofSeconds(1), file);
+        List<Failover> due = new ArrayList<>();
+        history.collect(AuditTrail.begin(0), new PeerConnections(), reads, 50_000 * MILLI, due);
 
-assertThat(due).singleElement().satisfies(restart -> { assertThat(restart.from()).isEqualTo(A);
-assertThat(restart.measured().recoveryMicros()).isEqualTo(44_000_000); assertThat(restart.mayHaveLostWrites()).isTrue(); });
-}
+        assertThat(due).singleElement().satisfies(restart -> {
+            assertThat(restart.from()).isEqualTo(A);
+            assertThat(restart.measured().recoveryMicros()).isEqualTo(44_000_000);
+            assertThat(restart.mayHaveLostWrites()).isTrue();
+        });
+    }
 }

@@ -1,6 +1,5 @@
 package dev.handover.replication.database.internal;
 
-import java.util.concurrent.TimeUnit;
 import dev.handover.coordination.StoreRefusedException;
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
@@ -10,6 +9,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
 /**
@@ -49,7 +49,8 @@ final class Dispatcher {
     private final MemberRows members;
     private final DatabaseAvailability availability;
     private final Unconfirmed unconfirmed = new Unconfirmed();
-    private final LastCommit lastCommit; private final RecordRepair repair = new RecordRepair();
+    private final LastCommit lastCommit;
+    private final RecordRepair repair = new RecordRepair();
     private long polledNanos;
     /** Whether the next statement must be a poll: the database may be another one after a failure. */
     private boolean mustPoll = true;
@@ -63,8 +64,8 @@ final class Dispatcher {
     /** The database's time at the last query. */
     private long nowMillis;
 
-/** When that query began. */
-private long queriedNanos;
+    /** When that query began. */
+    private long queriedNanos;
 
     Dispatcher(
             Environment environment,
@@ -104,7 +105,8 @@ private long queriedNanos;
             connection.run(Dispatcher::create, created -> {}, this::failedForAll);
             return;
         }
-        List<PendingChange<?>> active = requests.activeChanges(known, repair::isDoubted); String doubted = repair.next();
+        List<PendingChange<?>> active = requests.activeChanges(known, repair::isDoubted);
+        String doubted = repair.next();
         List<PendingChange<?>> writes = nextWrites(active);
         boolean reads = !requests.reads.isEmpty()
                 || !requests.listings.isEmpty()
@@ -123,7 +125,10 @@ private long queriedNanos;
         } else if (!writes.isEmpty()) {
             wroteLast = true;
             write(writes, nowNanos);
-        } else if (doubted != null) { wroteLast = true; repair(doubted, nowNanos); }
+        } else if (doubted != null) {
+            wroteLast = true;
+            repair(doubted, nowNanos);
+        }
     }
 
     /** Returns the time until {@link #turn} has something to do, unless a request or a result comes earlier. */
@@ -195,7 +200,8 @@ private long queriedNanos;
     }
 
     private void answered(Query query, StoreTable.Snapshot found) {
-        nowMillis = found.nowMillis(); queriedNanos = query.begunNanos;
+        nowMillis = found.nowMillis();
+        queriedNanos = query.begunNanos;
         vanishedNanos = 0;
         unconfirmed.answered(found);
         if (query.isPoll) {
@@ -209,7 +215,8 @@ private long queriedNanos;
             rolledBack(loss);
             mustPoll = !query.isPoll;
         }
-        known.merge(query.rows, found, query.begunNanos); repair.read(query.rows, found);
+        known.merge(query.rows, found, query.begunNanos);
+        repair.read(query.rows, found);
         availability.answered();
         for (Row row : found.rows().values()) {
             if (!row.isComplete() && (row.name().startsWith(KnownRows.MEMBERS) || watchers.isWatched(row.name()))) {
@@ -236,18 +243,29 @@ private long queriedNanos;
         String description = "the database has lost committed changes: " + evidence
                 + ". A backup was restored, a standby that was behind was promoted, or rows were deleted";
         LOG.error("{}. See \"The database was restored\" in docs/operations/runbook.md", description);
-        known.clear(); if (!members.own().isEmpty()) { // a tool may have deleted the rows itself
- repair.rolledBack(); }
+        known.clear();
+        if (!members.own().isEmpty()) { // a tool may have deleted the rows itself
+            repair.rolledBack();
+        }
         members.interrupted(true);
         Watchers.report(watchers.rollbacks, description);
     }
 
     private void repair(String name, long begunNanos) {
-connection.run(repair.statements(name, environment.randomUuid().getLeastSignificantBits()), done -> {
- if (done) { repair.repaired(name); known.remove(name); requests.news.put(name, begunNanos); Watchers.report(watchers.changes, name); }
-}, this::failed); }
+        connection.run(
+                repair.statements(name, environment.randomUuid().getLeastSignificantBits()),
+                done -> {
+                    if (done) {
+                        repair.repaired(name);
+                        known.remove(name);
+                        requests.news.put(name, begunNanos);
+                        Watchers.report(watchers.changes, name);
+                    }
+                },
+                this::failed);
+    }
 
-// ---- changes
+    // ---- changes
 
     /** Returns the oldest write and others of its kind: insertions or updates. */
     private static List<PendingChange<?>> nextWrites(List<PendingChange<?>> active) {
@@ -303,7 +321,8 @@ connection.run(repair.statements(name, environment.randomUuid().getLeastSignific
     private void stored(PendingChange<?> change, StoreTable.Write write, long begunNanos) {
         byte[] content = write.content();
         Row row = new Row(write.name(), write.baseVersion() + 1, write.stamp(), nowMillis, content == null, content);
-        known.written(row, begunNanos); repair.seen(row, nowMillis + TimeUnit.NANOSECONDS.toMillis(environment.nanoTime() - queriedNanos) + 1);
+        known.written(row, begunNanos);
+        repair.seen(row, nowMillis + TimeUnit.NANOSECONDS.toMillis(environment.nanoTime() - queriedNanos) + 1);
         if (row.name().startsWith(KnownRows.MEMBERS)) {
             members.changed();
         }

@@ -174,9 +174,12 @@ public final class JdbcStoreTable implements StoreTable {
 
     @Override
     public int insert(List<Write> writes) throws DatabaseException {
-        claim(); return insertRows(writes); }
+        claim();
+        return insertRows(writes);
+    }
 
-private void claim() throws DatabaseException { if (location.needsClaim()) {
+    private void claim() throws DatabaseException {
+        if (location.needsClaim()) {
             insertRows(List.of(new Write(TableLocation.CLAIM, -1, 0, 1, new byte[1])));
             try {
                 location.claimed(connection, cluster);
@@ -184,25 +187,40 @@ private void claim() throws DatabaseException { if (location.needsClaim()) {
                 throw failure(e);
             }
         }
+    }
+
+    @Override
+    public boolean put(Row row, @Nullable Row base) throws DatabaseException {
+        if (base == null) {
+            claim();
+            return insertRows(
+                            List.of(new Write(row.name(), row.version() - 1, 0, row.stamp(), row.content())),
+                            Long.toString(row.writtenMillis()))
+                    == 1;
         }
+        Sql sql = new Sql()
+                .add("UPDATE " + table + " SET version = ?", row.version())
+                .add(", stamp = ?", row.stamp())
+                .add(", written_millis = ?", row.writtenMillis())
+                .add(", content = ?", row.content());
+        where(sql).add("name = ?", row.name()).add(" AND version = ?", base.version());
+        return change(sql.add(" AND stamp = ?", base.stamp())) == 1;
+    }
 
-@Override
-public boolean put(Row row, @Nullable Row base) throws DatabaseException {
-if (base == null) { claim();
- return insertRows(List.of(new Write(row.name(), row.version() - 1, 0, row.stamp(), row.content())), Long.toString(row.writtenMillis())) == 1; }
-Sql sql = new Sql().add("UPDATE " + table + " SET version = ?", row.version()).add(", stamp = ?", row.stamp()).add(", written_millis = ?", row.writtenMillis()).add(", content = ?", row.content());
-where(sql).add("name = ?", row.name()).add(" AND version = ?", base.version());
-return change(sql.add(" AND stamp = ?", base.stamp())) == 1; }
+    private int insertRows(List<Write> writes) throws DatabaseException {
+        return insertRows(writes, dialect.nowMillis());
+    }
 
-private int insertRows(List<Write> writes) throws DatabaseException { return insertRows(writes, dialect.nowMillis()); }
-
-private int insertRows(List<Write> writes, String writtenMillis) throws DatabaseException {
+    private int insertRows(List<Write> writes, String writtenMillis) throws DatabaseException {
         Sql sql = new Sql()
                 .add("INSERT INTO " + table + " (cluster_name, name, version, stamp, written_millis, content) ")
                 .add(dialect == Dialect.POSTGRESQL ? "SELECT * FROM (VALUES " : "VALUES ");
         String before = "(?";
         for (Write write : writes) {
-            sql.add(before, cluster).add(", ?", write.name()).add(", " + (write.baseVersion() + 1) + ", ?, ", write.stamp()); sql.add(writtenMillis).add(", ?)", write.content());
+            sql.add(before, cluster)
+                    .add(", ?", write.name())
+                    .add(", " + (write.baseVersion() + 1) + ", ?, ", write.stamp());
+            sql.add(writtenMillis).add(", ?)", write.content());
             before = ", (?";
         }
         if (dialect == Dialect.POSTGRESQL) {

@@ -1,6 +1,5 @@
 package dev.handover.replication.database.internal;
 
-import java.util.function.Predicate;
 import dev.handover.internal.Environment;
 import dev.handover.replication.register.Register;
 import dev.handover.replication.register.internal.InDoubtException;
@@ -15,6 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The requests that wait for a statement. Used on the store's thread. */

@@ -1,6 +1,5 @@
 package dev.handover.replication.database.internal;
 
-import java.util.function.Predicate;
 import dev.handover.replication.register.GroupRecord;
 import dev.handover.replication.register.Register;
 import java.util.ArrayList;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One {@code SELECT}, and the requests that it answers: those that were made before it began. */
@@ -74,11 +74,14 @@ final class Query {
     /** Answers the requests that need not wait. {@code stored} takes the name of each change that was stored. */
     void answer(StoreTable.Snapshot found, Predicate<String> waits, Consumer<String> stored) {
         for (PendingChange<?> change : changes) {
-            if (!change.future.isDone() && !waits.test(change.name) && change.read(Objects.requireNonNull(valueIn(found, change.name)))) {
+            if (!change.future.isDone()
+                    && !waits.test(change.name)
+                    && change.read(Objects.requireNonNull(valueIn(found, change.name)))) {
                 stored.accept(change.name);
             }
         }
-        reads.stream().filter(read -> !waits.test(read.name())).forEach(read -> read.future().complete(Objects.requireNonNull(valueIn(found, read.name()))));
+        reads.stream().filter(read -> !waits.test(read.name())).forEach(read -> read.future()
+                .complete(Objects.requireNonNull(valueIn(found, read.name()))));
         listings.forEach(listing -> listing.future().complete(found));
     }
 }

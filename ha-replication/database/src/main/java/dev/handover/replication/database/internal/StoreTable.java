@@ -57,9 +57,9 @@ public interface StoreTable {
     int update(List<Write> writes) throws DatabaseException;
 
     /** Stores a row as it is, if the table still has {@code base}, which is null for no row. Returns whether it has. */
-boolean put(Row row, @Nullable Row base) throws DatabaseException;
+    boolean put(Row row, @Nullable Row base) throws DatabaseException;
 
-/** Raises the version of a row and sets its time, if it has this stamp and at least this version. */
+    /** Raises the version of a row and sets its time, if it has this stamp and at least this version. */
     boolean renew(String name, long stamp, int leastVersion) throws DatabaseException;
 
     /**

@@ -7,9 +7,10 @@ import java.nio.file.Path;
 /** Completes the advice to run {@code ha-admin recover} in a message whose author did not know the arguments. */
 public final class RecoverLine {
     /** The advice for an operator who tries to recover disposable instances. */
-    public static final String DISPOSABLE = "Disposable instances seldom need a recovery. Start an instance: it continues"
-            + " from the archive, also in a restored database, or logs why it cannot. If the database has lost data, run"
-+ " 'ha-admin recover' with --archive and without a directory";
+    public static final String DISPOSABLE =
+            "Disposable instances seldom need a recovery. Start an instance: it continues"
+                    + " from the archive, also in a restored database, or logs why it cannot. If the database"
+                    + " has lost data, run 'ha-admin recover' with --archive and without a directory";
 
     /** The advice without arguments, as the end of a sentence. */
     public static final String ADVICE = RebuildAdvice.RECOVER;

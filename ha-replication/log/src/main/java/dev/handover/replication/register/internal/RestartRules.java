@@ -217,24 +217,36 @@ public final class RestartRules {
      * @param seen null for an empty register, whose lease the first node then raises to its own
      * @param next has a leader that does not exist
      */
-public static RegisterChange<Boolean> restore(@Nullable State seen, Configuration next, long index, boolean isClosed, long nowMillis) {
-return present -> {
- State found = State.of(present);
- if (found != null && next.equals(found.configuration())) {
-   return Decision.keep(true); // proposed again after a lost answer
- } else if (seen == null ? present.content() != null : found == null || !found.isSameWait(seen)) {
-   return store(null); }
- State now = found != null ? found : new State(DisposableGroup.created(1, nowMillis), null);
- DisposableGroup group = now.group();
- return store(new DisposableGroup(Objects.requireNonNull(recordWith(now, next), "record"), group.leaseNanos(), group.createdMillis(), group.number(), null, isClosed ? index : 0, null, new Prefix(next.lineage(), index)));
-}; }
+    public static RegisterChange<Boolean> restore(
+            @Nullable State seen, Configuration next, long index, boolean isClosed, long nowMillis) {
+        return present -> {
+            State found = State.of(present);
+            if (found != null && next.equals(found.configuration())) {
+                return Decision.keep(true); // proposed again after a lost answer
+            } else if (seen == null ? present.content() != null : found == null || !found.isSameWait(seen)) {
+                return store(null);
+            }
+            State now = found != null ? found : new State(DisposableGroup.created(1, nowMillis), null);
+            DisposableGroup group = now.group();
+            return store(new DisposableGroup(
+                    Objects.requireNonNull(recordWith(now, next), "record"),
+                    group.leaseNanos(),
+                    group.createdMillis(),
+                    group.number(),
+                    null,
+                    isClosed ? index : 0,
+                    null,
+                    new Prefix(next.lineage(), index)));
+        };
+    }
 
-private static byte @Nullable [] recordWith(State now, Configuration next) {
-byte[] plain = now.group().plain().length == 0 ? null : now.group().plain();
-Register inner = new Register(Register.NONE.ballot(), Register.NONE.process(), 0, 0, plain);
-return GroupRecord.compareAndSet(now.version(), next).apply(inner).content(); }
+    private static byte @Nullable [] recordWith(State now, Configuration next) {
+        byte[] plain = now.group().plain().length == 0 ? null : now.group().plain();
+        Register inner = new Register(Register.NONE.ballot(), Register.NONE.process(), 0, 0, plain);
+        return GroupRecord.compareAndSet(now.version(), next).apply(inner).content();
+    }
 
-private static RegisterChange<Boolean> change(BiFunction<State, DisposableGroup, @Nullable DisposableGroup> rule) {
+    private static RegisterChange<Boolean> change(BiFunction<State, DisposableGroup, @Nullable DisposableGroup> rule) {
         return present -> {
             State now = State.of(present);
             return store(now == null ? null : rule.apply(now, now.group()));

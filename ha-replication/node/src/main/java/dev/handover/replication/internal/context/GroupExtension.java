@@ -24,8 +24,8 @@ public interface GroupExtension {
         /** Describes what it can restore; empty if nothing. Fails if it does not answer. */
         CompletableFuture<String> restorable();
 
-/** Returns the highest archived epoch of a history that goes beyond this configuration or entry; else 0. */
-CompletableFuture<Long> epochBeyond(Configuration known, long index);
+        /** Returns the highest archived epoch of a history that goes beyond this configuration or entry; else 0. */
+        CompletableFuture<Long> epochBeyond(Configuration known, long index);
     }
 
     /** What a leader does with new commands. */

@@ -23,9 +23,12 @@ public final class RecoverAdvice {
         String location = node.options().archiveLocation();
         String place = location.startsWith("(") ? "ARCHIVE" : location; // a store of the application has no address
         if (node.options().isDisposable()) {
- String archive = node.options().persistence().outside() == null ? "database" : RecoverLine.quoted(place);
- return text.replace(RecoverLine.ADVICE, "stop all instances, and run 'ha-admin recover " + store + " --archive " + archive + "'"); }
-return RecoverLine.complete(
+            String archive = node.options().persistence().outside() == null ? "database" : RecoverLine.quoted(place);
+            return text.replace(
+                    RecoverLine.ADVICE,
+                    "stop all instances, and run 'ha-admin recover " + store + " --archive " + archive + "'");
+        }
+        return RecoverLine.complete(
                 text,
                 replica.self().node(),
                 Objects.requireNonNull(node.directoryOf(replica.group()).getParent(), "data directory"),

@@ -103,7 +103,7 @@ public final class DisposableExtension implements NodeExtension {
                     "[{}] the archive {} replaces the database's table, so no write waits for a copy outside the"
                             + " instances. Even if the only instance is killed, acknowledged writes can be lost, and"
                             + " the next one waits for the store lease. This is deprecated, and a restore needs the"
-+ " table. Keep both with archiveBesideTable"
+                            + " table. Keep both with archiveBesideTable"
                             + " (handover.archive.beside-table=true); see docs/operations/losses.md",
                     node.self(),
                     outside.store().location());
@@ -168,7 +168,12 @@ public final class DisposableExtension implements NodeExtension {
         List<GroupId> members = awaitInSync.get(); // the time for closing begins after their hand-overs
         LOG.debug("[{}] has stopped as a member of {}", node.self(), members);
         ClosingDeadline deadline = new ClosingDeadline(environment);
-        groups.values().forEach(group -> group.closing.closeIfLast(deadline)); for (OfGroup group : groups.values()) { if (group.lastUpload != null) { group.lastUpload.finish(deadline); } }
+        groups.values().forEach(group -> group.closing.closeIfLast(deadline));
+        for (OfGroup group : groups.values()) {
+            if (group.lastUpload != null) {
+                group.lastUpload.finish(deadline);
+            }
+        }
     }
 
     @Override
@@ -200,8 +205,8 @@ public final class DisposableExtension implements NodeExtension {
         /** Null if the group has nothing to lose. */
         private final @Nullable LossBound bound;
 
-/** Null if the group has nothing to lose. */
-private final @Nullable UploadAfterFault lastUpload;
+        /** Null if the group has nothing to lose. */
+        private final @Nullable UploadAfterFault lastUpload;
         /** Null unless the archive is in the database. */
         private final @Nullable RowWriter writer;
         /** Null unless the group has state, and its archive is in the database. */
@@ -219,7 +224,10 @@ private final @Nullable UploadAfterFault lastUpload;
                     replica, register, attempt.durability().loneLeaseNanos());
             restart = new GroupRestart(replica, register, attempt, workers, earlyNotices);
             closing = new GroupClosing(replica, registers, attempt, archive, writer);
-            bound = archive != null && attempt.hasState() ? new LossBound(replica, archive) : null; lastUpload = archive != null && attempt.hasState() ? new UploadAfterFault(replica, register, archive, workers) : null;
+            bound = archive != null && attempt.hasState() ? new LossBound(replica, archive) : null;
+            lastUpload = archive != null && attempt.hasState()
+                    ? new UploadAfterFault(replica, register, archive, workers)
+                    : null;
             ArchiveSettings table = node.options().persistence().table();
             window = archive != null && table != null && attempt.hasState()
                     ? new WriteWindow(replica, archive.progress(replica.group()), table)
@@ -250,12 +258,18 @@ private final @Nullable UploadAfterFault lastUpload;
                 attempt.stored(stored);
             }
             lease.read(now, begunNanos, committedNanos);
-            restart.read(now); if (lastUpload != null) { lastUpload.read(now); }
+            restart.read(now);
+            if (lastUpload != null) {
+                lastUpload.read(now);
+            }
         }
 
         void advanceLeaseAndRestart() {
             lease.renewIfHalfUsed();
-            restart.advanceRestart(); if (lastUpload != null) { lastUpload.advance(); }
+            restart.advanceRestart();
+            if (lastUpload != null) {
+                lastUpload.advance();
+            }
             if (writer != null) {
                 writer.advance();
             }

@@ -1,8 +1,5 @@
 package dev.handover.replication.internal.disposable;
 
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.ExecutionException;
-import dev.handover.replication.internal.context.GroupExtension;
 import dev.handover.Configuration;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchivedState;
@@ -14,6 +11,7 @@ import dev.handover.event.HaEvent;
 import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.context.GroupExtension;
 import dev.handover.replication.internal.replica.CommittedEntries;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.writethrough.Inheritance;
@@ -37,7 +35,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,9 +54,9 @@ final class RestartAttempt {
     private static final long ARCHIVED_AFTER_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
     /** A slower archive does not delay the start. Its uploader then has the proof of D9 made later. */
-private static final long OUTSIDE_SECONDS = 2;
+    private static final long OUTSIDE_SECONDS = 2;
 
-private final Replica replica;
+    private final Replica replica;
     private final Environment environment;
     private final ConfigurationStore store;
     private final GroupRegister register;
@@ -232,7 +232,9 @@ private final Replica replica;
         try {
             ArchivedState found = newest(place, seen);
             // D9: after a restore of the database, that archive has later epochs, or a longer and older log
-return found == null || found.epoch() > known.epoch() || found.timeMillis() < table.timeMillis() ? null : found;
+            return found == null || found.epoch() > known.epoch() || found.timeMillis() < table.timeMillis()
+                    ? null
+                    : found;
         } catch (IOException e) {
             long committed = ArchiveFeed.await(environment, CommittedPosition.read(store, replica.group()))
                     .map(CommittedPosition::index)
@@ -246,35 +248,39 @@ return found == null || found.epoch() > known.epoch() || found.timeMillis() < ta
     }
 
     /** D9: a state that ends before this replica's last commit does not continue its log, whatever its index is. */
-private @Nullable ArchivedState unlessOlder(@Nullable ArchivedState state) throws IOException {
-    return state == null || state.timeMillis() < timeOf(replica.board().commitIndex()).toEpochMilli() ? null : state;
-}
-
-/** D9: returns the epoch of what the archive beside the table has after this entry; 0 if nothing is known. */
-private long lostEpochOutside(Configuration known, long index) throws IOException {
-    GroupExtension.Backup outside = replica.extensions().backup();
-    if (outside == null || replica.node().options().persistence().further() == null) {
-        return 0;
+    private @Nullable ArchivedState unlessOlder(@Nullable ArchivedState state) throws IOException {
+        return state == null
+                        || state.timeMillis()
+                                < timeOf(replica.board().commitIndex()).toEpochMilli()
+                ? null
+                : state;
     }
-    try {
-        return environment.get(outside.epochBeyond(known, index), OUTSIDE_SECONDS, TimeUnit.SECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-        LOG.debug("{} continues before the archive beside the table has answered", replica.label(), e);
-        return 0;
-    } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new IOException("the node is being closed", e);
-    }
-}
 
-private static String reason(boolean isComplete, boolean isClosed, @Nullable Instant restoredTo) {
-    if (restoredTo != null) {
-        return "restarted with the state of " + restoredTo;
+    /** D9: returns the epoch of what the archive beside the table has after this entry; 0 if nothing is known. */
+    private long lostEpochOutside(Configuration known, long index) throws IOException {
+        GroupExtension.Backup outside = replica.extensions().backup();
+        if (outside == null || replica.node().options().persistence().further() == null) {
+            return 0;
+        }
+        try {
+            return environment.get(outside.epochBeyond(known, index), OUTSIDE_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("{} continues before the archive beside the table has answered", replica.label(), e);
+            return 0;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the node is being closed", e);
+        }
     }
-    return isClosed ? DisposableGroup.CONTINUED : isComplete ? DisposableGroup.TAKEN_OVER : "restarted";
-}
 
-private static Prefix prefixOf(ArchivedState state) {
+    private static String reason(boolean isComplete, boolean isClosed, @Nullable Instant restoredTo) {
+        if (restoredTo != null) {
+            return "restarted with the state of " + restoredTo;
+        }
+        return isClosed ? DisposableGroup.CONTINUED : isComplete ? DisposableGroup.TAKEN_OVER : "restarted";
+    }
+
+    private static Prefix prefixOf(ArchivedState state) {
         return new Prefix(state.lineage(), state.index());
     }
 
@@ -320,8 +326,8 @@ private static Prefix prefixOf(ArchivedState state) {
         return new IOException("the archive "
                 + (archive == null ? "" : archive.store().location() + " ")
                 + "is incomplete: " + what + ". Give the instances the archive that the earlier ones had. After a"
-+ " restore, they need the table (handover.archive.beside-table=true). If the table has lost rows, stop"
-+ " them and run 'ha-admin recover' with --archive. To start"
+                + " restore, they need the table (handover.archive.beside-table=true). If the table has lost rows, stop"
+                + " them and run 'ha-admin recover' with --archive. To start"
                 + " without the state, stop them and run 'ha-admin group forget " + replica.group() + " "
                 + store.adminOptions() + "'");
     }
@@ -339,18 +345,19 @@ private static Prefix prefixOf(ArchivedState state) {
             throws IOException {
         DisposableGroup group = seen.group();
         long committed = replica.board().commitIndex();
-long index = reached == null ? committed : Math.max(committed, reached.index());
-boolean seemsComplete = reached != null || group.isClosed() && index >= group.closedIndex();
-long lostEpoch = seemsComplete ? lostEpochOutside(known, index) : 0;
-boolean isComplete = seemsComplete && lostEpoch == 0; // D9: no index is used twice in one history
-boolean isReopened = isComplete && reached == null;
-if (!isComplete || isReopened) {
+        long index = reached == null ? committed : Math.max(committed, reached.index());
+        boolean seemsComplete = reached != null || group.isClosed() && index >= group.closedIndex();
+        long lostEpoch = seemsComplete ? lostEpochOutside(known, index) : 0;
+        boolean isComplete = seemsComplete && lostEpoch == 0; // D9: no index is used twice in one history
+        boolean isReopened = isComplete && reached == null;
+        if (!isComplete || isReopened) {
             ArchiveFeed.await(environment, SkippedEntries.forgetAfter(store, replica.group(), known, index));
         }
         Notice notice = group.notice();
         long highest = notice != null && notice.isRollback()
                 ? Math.max(notice.lostEpoch(), known.epoch()) + LOST_EPOCHS
-                : Math.max(lostEpoch, known.epoch()); Instant restoredTo = isComplete || !hasState() ? null : timeOf(committed);
+                : Math.max(lostEpoch, known.epoch());
+        Instant restoredTo = isComplete || !hasState() ? null : timeOf(committed);
         // The floor keeps tokens growing if the database was restored while no instance ran.
         long epoch = Math.max(highest + 1, FirstEpoch.floor(environment.now())); // D4: a higher epoch
         UUID nonce = environment.randomUuid();

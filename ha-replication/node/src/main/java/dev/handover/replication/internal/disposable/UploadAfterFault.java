@@ -1,17 +1,17 @@
 package dev.handover.replication.internal.disposable;
 
-import java.time.Duration;
-import dev.handover.logging.Loggers;
-import org.jspecify.annotations.Nullable;
-import dev.handover.replication.register.internal.RestartRules;
-import java.util.concurrent.atomic.AtomicBoolean;
-import dev.handover.replication.internal.extensions.ArchiveExtension;
-import java.util.concurrent.RejectedExecutionException;
-import org.slf4j.Logger;
 import dev.handover.Configuration;
-import dev.handover.replication.SiteStatus.State;
-import java.util.concurrent.Executor;
+import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.extensions.ArchiveExtension;
 import dev.handover.replication.internal.replica.Replica;
+import dev.handover.replication.register.internal.RestartRules;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
 /**
  * Archives the last commits of a member that has stopped itself. A command that stops one replica stops all of them, so
  * no other uploader is left, and the next instance continues from the archive. Any thread.

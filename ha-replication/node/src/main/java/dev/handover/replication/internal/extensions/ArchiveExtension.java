@@ -166,8 +166,10 @@ public final class ArchiveExtension implements NodeExtension {
             return archiver.restorable(group);
         }
 
-@Override
-public CompletableFuture<Long> epochBeyond(Configuration known, long index) { return archiver.epochBeyond(group, known, index); }
+        @Override
+        public CompletableFuture<Long> epochBeyond(Configuration known, long index) {
+            return archiver.epochBeyond(group, known, index);
+        }
 
         /** Names the other cluster that archives in the same place, if there is one. */
         @Override

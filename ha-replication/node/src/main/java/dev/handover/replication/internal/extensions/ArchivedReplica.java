@@ -1,10 +1,5 @@
 package dev.handover.replication.internal.extensions;
 
-import dev.handover.internal.Environment;
-import dev.handover.replication.register.RegisterChange;
-import dev.handover.replication.register.internal.RestartRules;
-import dev.handover.replication.register.internal.PolledRegisters;
-import dev.handover.replication.register.GroupRecord;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -13,11 +8,16 @@ import dev.handover.archive.ArchiveSource;
 import dev.handover.archive.NewestEntries;
 import dev.handover.archive.internal.upload.UploadProgress;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.internal.Environment;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.replica.CommittedEntries;
 import dev.handover.replication.internal.settings.OtherSite;
 import dev.handover.replication.internal.values.Standing;
 import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.register.GroupRecord;
+import dev.handover.replication.register.RegisterChange;
+import dev.handover.replication.register.internal.PolledRegisters;
+import dev.handover.replication.register.internal.RestartRules;
 import dev.handover.replication.storage.SnapshotStore;
 import java.io.IOException;
 import java.util.List;
@@ -131,24 +131,28 @@ final class ArchivedReplica implements ArchiveSource, UploadProgress.Receiver {
         return CommittedEntries.read(replica, fromIndex, commitIndex(), maxBytes);
     }
 
-@Override
-public @Nullable Configuration lastConfiguration() {
-    Configuration known = replica.standing().configuration();
-    return known != null && known.lineage().equals(replica.lineage()) ? known : null;
-}
-
-@Override
-public void leaveHistory(Configuration present) throws IOException {
-    Environment environment = replica.environment();
-    RegisterChange<Boolean> freeze = RestartRules.freezeAt(present, environment.random().nextLong(),
-        replica.node().options().topology().storeLease().toNanos(), environment.currentTimeMillis());
-    try {
-        environment.get(((PolledRegisters.Holder) configurations).registers().change(GroupRecord.name(group()), freeze));
-    } catch (ExecutionException e) {
-        throw new IOException(replica.label() + " the group cannot begin a new history: " + e.getCause(), e);
-    } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new IOException(replica.label() + " the archive was interrupted while it asked for a new history", e);
+    @Override
+    public @Nullable Configuration lastConfiguration() {
+        Configuration known = replica.standing().configuration();
+        return known != null && known.lineage().equals(replica.lineage()) ? known : null;
     }
-}
+
+    @Override
+    public void leaveHistory(Configuration present) throws IOException {
+        Environment environment = replica.environment();
+        RegisterChange<Boolean> freeze = RestartRules.freezeAt(
+                present,
+                environment.random().nextLong(),
+                replica.node().options().topology().storeLease().toNanos(),
+                environment.currentTimeMillis());
+        try {
+            environment.get(
+                    ((PolledRegisters.Holder) configurations).registers().change(GroupRecord.name(group()), freeze));
+        } catch (ExecutionException e) {
+            throw new IOException(replica.label() + " the group cannot begin a new history: " + e.getCause(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException(replica.label() + " the archive was interrupted while it asked for a new history", e);
+        }
+    }
 }

@@ -95,7 +95,10 @@ public final class ContinuityExtension implements NodeExtension {
         recorder.dependsOn(new NodeDependencies(started, node));
         DrilledNode drilled = new DrilledNode(started, node, drills.settle(), exit);
         node.events().subscribe(drilled);
-        recorder.drillWith(drilled, drills); if (node.options().isDisposable()) { PublishedGuarantees.publish(node, recorder.continuity().profiles()); }
+        recorder.drillWith(drilled, drills);
+        if (node.options().isDisposable()) {
+            PublishedGuarantees.publish(node, recorder.continuity().profiles());
+        }
         recorder.profileWith(new ProfiledNode(node, started::archiveStatus, directory, reserveBytes));
     }
 

@@ -1,47 +1,50 @@
 package dev.handover.replication.internal.recover;
 
-import java.util.concurrent.CompletableFuture;
-import dev.handover.archive.RestoreProgress;
-import dev.handover.archive.RestoreHistory;
-import org.jspecify.annotations.Nullable;
-import dev.handover.replication.register.RegisterChange;
-import dev.handover.replication.internal.RestoreCleanup;
-import java.util.concurrent.TimeUnit;
-import dev.handover.replication.recovery.SkippedEntries;
+import dev.handover.Configuration;
 import dev.handover.GroupId;
-import dev.handover.replication.register.GroupRecord;
+import dev.handover.Registration;
+import dev.handover.ReplicaId;
+import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.ArchivedState;
-import dev.handover.replication.register.internal.RestartRules;
-import java.util.function.Consumer;
-import java.util.UUID;
-import java.util.Optional;
+import dev.handover.archive.RestoreHistory;
+import dev.handover.archive.RestorePlan;
+import dev.handover.archive.RestoreProgress;
+import dev.handover.archive.RestoreRefusedException;
 import dev.handover.archive.internal.database.ReplacedStates;
+import dev.handover.archive.internal.restore.HistoryWriter;
+import dev.handover.archive.internal.restore.RestoredHistory;
+import dev.handover.archive.internal.restore.WantedState;
+import dev.handover.coordination.Member;
+import dev.handover.internal.Environment;
+import dev.handover.io.IoErrors;
+import dev.handover.replication.database.DatabaseStore;
+import dev.handover.replication.internal.RestoreCleanup;
+import dev.handover.replication.protocol.FeatureLevels;
+import dev.handover.replication.recovery.GroupRemoval;
+import dev.handover.replication.recovery.SkippedEntries;
+import dev.handover.replication.register.GroupRecord;
+import dev.handover.replication.register.Register;
+import dev.handover.replication.register.RegisterChange;
+import dev.handover.replication.register.internal.DisposableGroup;
+import dev.handover.replication.register.internal.RestartRules;
 import java.io.IOException;
 import java.time.Instant;
-import dev.handover.internal.Environment;
 import java.util.ArrayList;
-import dev.handover.ReplicaId;
-import dev.handover.replication.protocol.FeatureLevels;
-import dev.handover.archive.ArchiveStore;
-import dev.handover.replication.register.Register;
-import dev.handover.archive.RestorePlan;
-import dev.handover.replication.database.DatabaseStore;
-import dev.handover.replication.recovery.GroupRemoval;
-import dev.handover.archive.RestoreRefusedException;
-import java.util.function.Function;
-import dev.handover.io.IoErrors;
-import java.util.function.Supplier;
-import dev.handover.replication.SiteStatus.State;
-import dev.handover.replication.register.internal.DisposableGroup;
-import java.util.List;
-import java.util.Set;
 import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeoutException;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import dev.handover.coordination.Member;
-import dev.handover.Configuration;
-import dev.handover.Registration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Restores disposable groups into their database (D10). It writes a new history of each group into the archive's table,
  * and then names them in the registers. The next instance continues from there as after any other stop, so this class
@@ -79,9 +82,11 @@ public final class TableRestore {
      * @param onlyLost whether to leave the groups of which the database has all that the archive has
      */
     public List<Step> plan(@Nullable GroupId only, boolean onlyLost) throws IOException {
-        Set<GroupId> groups = new TreeSet<>(only == null ? RestoreHistory.groups(wanted.archive().store()) : List.of(only));
+        Set<GroupId> groups = new TreeSet<>(
+                only == null ? RestoreHistory.groups(wanted.archive().store()) : List.of(only));
         if (groups.isEmpty()) {
-            throw new RefusalException("nothing is archived in " + wanted.archive().store().location() + "; check the directory or prefix");
+            throw new RefusalException("nothing is archived in "
+                    + wanted.archive().store().location() + "; check the directory or prefix");
         } else if (only == null) {
             groups.addAll(answer(store.groups()));
         }
@@ -94,40 +99,50 @@ public final class TableRestore {
             histories.forEach(history -> unknown.remove(history.lineage()));
             try {
                 plan(group, histories, only != null, onlyLost).ifPresent(steps::add);
-            } catch (RestoreRefusedException | RefusalException e) {
+            } catch (RestoreRefusedException | RefusalException | WantedState.UndecidedException e) {
                 problems.add(String.valueOf(e.getMessage()));
             }
         }
         unknown.forEach(lineage -> problems.add("the archive has no history " + lineage + " of " + groups));
         if (!problems.isEmpty()) {
-            throw new RefusalException(String.join(". Also, ", problems) + ". Nothing was changed" + (only == null ? ". 'archive restore --group' restores a single group" : ""));
+            throw new RefusalException(String.join(". Also, ", problems) + ". Nothing was changed"
+                    + (only == null ? ". 'archive restore --group' restores a single group" : ""));
         }
         return steps;
     }
 
-    private Optional<Step> plan(GroupId group, List<RestoreHistory> histories, boolean isNamed, boolean onlyLost) throws IOException, RestoreRefusedException {
+    private Optional<Step> plan(GroupId group, List<RestoreHistory> histories, boolean isNamed, boolean onlyLost)
+            throws IOException, RestoreRefusedException {
         Register register = answer(store.registers().read(GroupRecord.name(group)));
         RestartRules.State seen = RestartRules.State.of(register);
         if (seen == null && register.content() != null) {
-            throw new RefusalException("group " + group + " has nodes with data directories, so its restore needs --group and --to");
+            throw new RefusalException(
+                    "group " + group + " has nodes with data directories, so its restore needs --group and --to");
         }
         Configuration stored = seen == null ? null : seen.configuration();
         String unchanged = isNamed ? "" : whyUnchanged(group, stored, histories);
-        if (unchanged.isEmpty() && onlyLost && seen != null && stored != null && !new TableState(table, group, stored, seen.group()).isBehind(histories.get(0))) {
+        if (unchanged.isEmpty()
+                && onlyLost
+                && seen != null
+                && stored != null
+                && !new TableState(table, group, stored, seen.group()).isBehind(histories.get(0))) {
             unchanged = "the database has its newest state";
         }
         if (!unchanged.isEmpty()) {
             remarks.accept("Group " + group + " stays as it is: " + unchanged + ".");
             return Optional.empty();
         }
-        boolean isOutdated = stored != null && !histories.isEmpty() && histories.get(0).epoch() > stored.epoch();
+        boolean isOutdated =
+                stored != null && !histories.isEmpty() && histories.get(0).epoch() > stored.epoch();
         boolean isElection = stored == null && !isNamed && ArchivedState.hasOnlyBarriers(wanted.archive(), group);
-        RestorePlan plan = (isElection ? WantedState.newest(wanted.archive()) : wanted).plan(group, store, histories, isOutdated);
+        RestorePlan plan =
+                (isElection ? WantedState.newest(wanted.archive()) : wanted).plan(group, store, histories, isOutdated);
         return Optional.of(new Step(plan, seen, seen != null && seen.group().isClosed() && !isOutdated));
     }
 
     /** Returns why a restore of all groups leaves this one out; empty if it does not. */
-    private String whyUnchanged(GroupId group, @Nullable Configuration stored, List<RestoreHistory> histories) throws IOException {
+    private String whyUnchanged(GroupId group, @Nullable Configuration stored, List<RestoreHistory> histories)
+            throws IOException {
         Instant time = wanted.time();
         if (histories.isEmpty()) {
             return "the archive has nothing of it";
@@ -137,7 +152,10 @@ public final class TableRestore {
             return "the archive has no command of it";
         }
         List<RestoreHistory.States> first = histories.get(histories.size() - 1).states();
-        boolean beganLater = time != null && !first.isEmpty() && first.get(0).from() == 0 && first.get(0).fromTime().isAfter(time);
+        boolean beganLater = time != null
+                && !first.isEmpty()
+                && first.get(0).from() == 0
+                && first.get(0).fromTime().isAfter(time);
         return beganLater ? "it began after that time. 'group forget' empties it" : "";
     }
 
@@ -146,11 +164,12 @@ public final class TableRestore {
         Registration watch = store.membership().watch(members::complete);
         try {
             List<String> running = answer(members).stream()
-                .filter(member -> groups.stream().anyMatch(member.logs()::containsKey))
-                .map(member -> member.node() + " at " + member.host() + ":" + member.port()).toList();
+                    .filter(member -> groups.stream().anyMatch(member.logs()::containsKey))
+                    .map(member -> member.node() + " at " + member.host() + ":" + member.port())
+                    .toList();
             if (!running.isEmpty()) {
                 throw new RefusalException("the instances " + running + " still run. Stop them, and repeat the command;"
-                    + " a killed one counts as running for about 20 s. Nothing was changed");
+                        + " a killed one counts as running for about 20 s. Nothing was changed");
             }
         } finally {
             watch.close();
@@ -158,14 +177,22 @@ public final class TableRestore {
     }
 
     /** Makes the changes. All copies are complete before the first group changes. */
-    public void carryOut(List<Step> steps, Supplier<RestoreCleanup> cleanups, Function<GroupId, Consumer<RestoreProgress>> progress) throws IOException {
+    public void carryOut(
+            List<Step> steps, Supplier<RestoreCleanup> cleanups, Function<GroupId, Consumer<RestoreProgress>> progress)
+            throws IOException {
         List<RestoredHistory> written = new ArrayList<>();
         for (Step step : steps) {
             keepReplaced(step);
             RestartRules.State seen = step.seen();
             DisposableGroup.Notice notice = seen == null ? null : seen.group().notice();
             long epoch = Math.max(step.plan().firstEpoch().epoch(), notice == null ? 0 : notice.lostEpoch() + 1);
-            written.add(RestoredHistory.write(step.plan(), epoch, table, cleanups.get(), environment, progress.apply(step.plan().group())));
+            written.add(RestoredHistory.write(
+                    step.plan(),
+                    epoch,
+                    table,
+                    cleanups.get(),
+                    environment,
+                    progress.apply(step.plan().group())));
         }
         checkNothingRuns(steps.stream().map(step -> step.plan().group()).toList());
         for (int i = 0; i < steps.size(); i++) {
@@ -179,9 +206,9 @@ public final class TableRestore {
         Configuration stored = seen == null ? null : seen.configuration();
         if (seen != null && stored != null && !stored.leader().node().equals(HistoryWriter.NODE)) {
             remarks.accept("Keeping the present state of group " + step.plan().group() + ".");
-            
-ArchiveStore place = new ReplacedStates(table, wanted.keptIn());
-new TableState(table, step.plan().group(), stored, seen.group()).keep(place, environment, remarks);
+
+            ArchiveStore place = new ReplacedStates(table, wanted.keptIn());
+            new TableState(table, step.plan().group(), stored, seen.group()).keep(place, environment, remarks);
         }
     }
 
@@ -189,13 +216,21 @@ new TableState(table, step.plan().group(), stored, seen.group()).keep(place, env
         RestorePlan plan = step.plan();
         Configuration before = plan.replaced().orElse(null);
         ReplicaId absent = new ReplicaId(HistoryWriter.NODE, environment.randomUuid());
-        Configuration next = new Configuration(history.lineage(), history.epoch(), absent, List.of(absent),
-            before == null ? 1 : before.minInSync(), before == null ? FeatureLevels.BARRIER_REASON : before.featureLevel(),
-            environment.randomUuid(), ArchivedState.RESTORED + "; " + plan.loss(), before == null ? 0 : before.leaseNanos());
-        RegisterChange<Boolean> change = RestartRules.restore(step.seen(), next, history.index(), step.startsAtOnce(), environment.currentTimeMillis());
+        Configuration next = new Configuration(
+                history.lineage(),
+                history.epoch(),
+                absent,
+                List.of(absent),
+                before == null ? 1 : before.minInSync(),
+                before == null ? FeatureLevels.BARRIER_REASON : before.featureLevel(),
+                environment.randomUuid(),
+                ArchivedState.RESTORED + "; " + plan.loss(),
+                before == null ? 0 : before.leaseNanos());
+        RegisterChange<Boolean> change = RestartRules.restore(
+                step.seen(), next, history.index(), step.startsAtOnce(), environment.currentTimeMillis());
         if (!answer(store.registers().change(GroupRecord.name(plan.group()), change))) {
             throw new RefusalException("an instance or another command has changed group " + plan.group()
-                + " meanwhile. Only the groups before it are restored. Stop all instances, and repeat the command");
+                    + " meanwhile. Only the groups before it are restored. Stop all instances, and repeat the command");
         }
         answer(SkippedEntries.forgetAfter(store, plan.group(), next, plan.loss().index()));
     }

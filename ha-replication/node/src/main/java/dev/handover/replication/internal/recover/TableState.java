@@ -1,25 +1,25 @@
 package dev.handover.replication.internal.recover;
 
-import dev.handover.archive.RestoreHistory;
-import org.jspecify.annotations.Nullable;
-
+import dev.handover.Configuration;
 import dev.handover.GroupId;
-import dev.handover.archive.ArchivedState;
-import dev.handover.archive.internal.database.WriteThroughRows;
-import java.util.function.Consumer;
-import java.io.IOException;
-import dev.handover.internal.Environment;
+import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
-import dev.handover.replication.register.internal.DisposableGroup;
-import java.util.List;
+import dev.handover.archive.ArchivedState;
+import dev.handover.archive.RestoreHistory;
+import dev.handover.archive.internal.database.WriteThroughRows;
+import dev.handover.archive.internal.restore.HistoryWriter;
+import dev.handover.internal.Environment;
+import dev.handover.replication.protocol.Effect;
 import dev.handover.replication.protocol.LogEntry;
-import dev.handover.archive.DamagedObjectException;
 import dev.handover.replication.protocol.SnapshotPosition;
+import dev.handover.replication.register.internal.DisposableGroup;
+import java.io.IOException;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import dev.handover.replication.protocol.Effect;
-import dev.handover.Configuration;
-import dev.handover.archive.ArchiveSettings;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 /** What the next instance of a group would find in the database. Blocks; not thread-safe. */
 final class TableState {
     private final ArchiveSettings table;
@@ -35,7 +35,8 @@ final class TableState {
         this.register = register;
         ArchivedState own = ArchivedState.newest(table, group, stored.lineage(), Long.MAX_VALUE);
         DisposableGroup.Prefix inherited = register.archived();
-        ArchivedState earlier = inherited == null ? null : ArchivedState.newest(table, group, inherited.lineage(), inherited.index());
+        ArchivedState earlier =
+                inherited == null ? null : ArchivedState.newest(table, group, inherited.lineage(), inherited.index());
         archived = earlier != null && (own == null || earlier.index() > own.index()) ? earlier : own;
     }
 
@@ -47,8 +48,10 @@ final class TableState {
             index = first <= index + 1 ? Math.max(index, first + batch.entries().size() - 1) : index;
         }
         long end = index;
-        return end < Math.max(1, register.closedIndex()) || outside.epoch() > stored.epoch()
-            || outside.lineage().equals(stored.lineage()) && outside.states().stream().anyMatch(states -> states.to() > end);
+        return end < Math.max(1, register.closedIndex())
+                || outside.epoch() > stored.epoch()
+                || outside.lineage().equals(stored.lineage())
+                        && outside.states().stream().anyMatch(states -> states.to() > end);
     }
 
     private List<Effect.WriteThrough> batches() throws IOException {
@@ -59,10 +62,16 @@ final class TableState {
     void keep(ArchiveStore place, Environment environment, Consumer<String> remarks) throws IOException {
         HistoryWriter kept = new HistoryWriter(environment, place, group, stored.nonce());
         try {
-            if (archived != null) { archived.copyTo(kept, 0); }
+            if (archived != null) {
+                archived.copyTo(kept, 0);
+            }
             kept.append(writtenThroughAfter(kept.end()));
-        } catch (IOException e) { if (!ArchivedState.isDamage(e)) { throw e; }
-            remarks.accept("Warning: the replaced state of group " + group + " is damaged, and is kept only up to entry " + kept.end().index() + ": " + e.getMessage());
+        } catch (IOException e) {
+            if (!ArchivedState.isDamage(e)) {
+                throw e;
+            }
+            remarks.accept("Warning: the replaced state of group " + group
+                    + " is damaged, and is kept only up to entry " + kept.end().index() + ": " + e.getMessage());
         }
         kept.flush();
     }
@@ -75,7 +84,9 @@ final class TableState {
             for (LogEntry entry : batch.entries()) {
                 LogEntry before = tail.get(entry.index() - 1);
                 LogEntry same = tail.get(entry.index());
-                boolean continues = before == null ? entry.index() == end.index() + 1 && previousEpoch == end.epoch() : previousEpoch == before.epoch();
+                boolean continues = before == null
+                        ? entry.index() == end.index() + 1 && previousEpoch == end.epoch()
+                        : previousEpoch == before.epoch();
                 if (continues && (same == null || same.epoch() != entry.epoch())) {
                     tail.tailMap(entry.index(), true).clear();
                     tail.put(entry.index(), entry);

@@ -158,15 +158,20 @@ public final class SnapshotContent {
     }
 
     /** Returns the state machine's part of a snapshot's content. */
-public static InputStream stateOf(InputStream content) throws IOException {
-DataInputStream in = new DataInputStream(new BufferedInputStream(content, CHUNK));
-int format = in.readUnsignedByte();
-if (format != FORMAT && format != WITH_OUTBOX) { throw new IOException("a snapshot has format " + format + ": a later release wrote it; use that one"); }
-new SectionInput(in).toItsEnd();
-if (format == WITH_OUTBOX) { new SectionInput(in).toItsEnd(); }
-return new SectionInput(in); }
+    public static InputStream stateOf(InputStream content) throws IOException {
+        DataInputStream in = new DataInputStream(new BufferedInputStream(content, CHUNK));
+        int format = in.readUnsignedByte();
+        if (format != FORMAT && format != WITH_OUTBOX) {
+            throw new IOException("a snapshot has format " + format + ": a later release wrote it; use that one");
+        }
+        new SectionInput(in).toItsEnd();
+        if (format == WITH_OUTBOX) {
+            new SectionInput(in).toItsEnd();
+        }
+        return new SectionInput(in);
+    }
 
-private static final class Content extends InputStream {
+    private static final class Content extends InputStream {
         private final SnapshotSource source;
         private final LongConsumer progress;
         private long position;

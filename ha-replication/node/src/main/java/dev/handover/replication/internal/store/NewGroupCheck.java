@@ -203,6 +203,8 @@ final class NewGroupCheck {
 
     /** A database or ZooKeeper that has lost its data does not know the nodes any more. */
     private String nodesOption() {
-        return store.voterStatus().isPresent() || replica.node().options().isDisposable() ? "" : ", and add --nodes with the ids of all nodes";
+        return store.voterStatus().isPresent() || replica.node().options().isDisposable()
+                ? ""
+                : ", and add --nodes with the ids of all nodes";
     }
 }

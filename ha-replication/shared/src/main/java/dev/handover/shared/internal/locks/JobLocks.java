@@ -65,9 +65,11 @@ public final class JobLocks {
     private final Set<String> abandoned = new LinkedHashSet<>();
 
     /** Returns whether this entry of a map says that a run holds a lock. */
-public static boolean isHeldBy(String map, String key) { return map.startsWith(MAP_PREFIX) && !key.startsWith(LEAST); }
+    public static boolean isHeldBy(String map, String key) {
+        return map.startsWith(MAP_PREFIX) && !key.startsWith(LEAST);
+    }
 
-public JobLocks(SharedState shared) {
+    public JobLocks(SharedState shared) {
         this.shared = shared;
         SharedAccess access = SharedAccess.of(shared);
         access.reserveFor(MAP_PREFIX);

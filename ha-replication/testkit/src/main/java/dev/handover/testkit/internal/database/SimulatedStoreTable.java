@@ -136,10 +136,17 @@ final class SimulatedStoreTable implements StoreTable {
         session.close();
     }
 
-@Override
-public boolean put(Row row, @Nullable Row base) throws DatabaseException { return execute(rows -> {
-Row now = rows.get(row.name());
-boolean fits = base == null ? now == null : now != null && now.version() == base.version() && now.stamp() == base.stamp();
-if (fits) { rows.put(row.name(), row); }
-return fits; }); }
+    @Override
+    public boolean put(Row row, @Nullable Row base) throws DatabaseException {
+        return execute(rows -> {
+            Row now = rows.get(row.name());
+            boolean fits = base == null
+                    ? now == null
+                    : now != null && now.version() == base.version() && now.stamp() == base.stamp();
+            if (fits) {
+                rows.put(row.name(), row);
+            }
+            return fits;
+        });
+    }
 }

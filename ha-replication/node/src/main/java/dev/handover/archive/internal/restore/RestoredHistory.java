@@ -1,22 +1,23 @@
-package dev.handover.replication.internal.recover;
+package dev.handover.archive.internal.restore;
 
-import dev.handover.archive.RestoreProgress;
-import dev.handover.replication.internal.RestoreCleanup;
-import java.io.InputStream;
-import dev.handover.replication.internal.state.SnapshotContent;
-import dev.handover.archive.ArchivedState;
-import java.util.function.Consumer;
-import java.util.UUID;
-import java.io.OutputStream;
-import java.io.IOException;
-import java.util.Iterator;
-import dev.handover.internal.Environment;
-import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.RestorePlan;
-import java.util.List;
-import dev.handover.replication.storage.SnapshotInfo;
-import dev.handover.replication.protocol.LogEntry;
 import dev.handover.archive.ArchiveSettings;
+import dev.handover.archive.ArchiveStore;
+import dev.handover.archive.ArchivedState;
+import dev.handover.archive.RestorePlan;
+import dev.handover.archive.RestoreProgress;
+import dev.handover.internal.Environment;
+import dev.handover.replication.internal.RestoreCleanup;
+import dev.handover.replication.internal.state.SnapshotContent;
+import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.storage.SnapshotInfo;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Iterator;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+
 /**
  * A new history that was written from the state of a plan. It counts only when a register names it.
  *
@@ -24,16 +25,24 @@ import dev.handover.archive.ArchiveSettings;
  */
 public record RestoredHistory(UUID lineage, long epoch, long index) {
     /** Writes the history into the table, or into the scratch archive of a rehearsal. Blocks. */
-    public static RestoredHistory write(RestorePlan plan, long epoch, ArchiveStore target, RestoreCleanup cleanup, Environment environment, Consumer<RestoreProgress> progress) throws IOException {
+    public static RestoredHistory write(
+            RestorePlan plan,
+            long epoch,
+            ArchiveStore target,
+            RestoreCleanup cleanup,
+            Environment environment,
+            Consumer<RestoreProgress> progress)
+            throws IOException {
         UUID lineage = environment.randomUuid();
         HistoryWriter writer = new HistoryWriter(environment, target, plan.group(), lineage);
-        ArchivedState.copy(plan, writer, environment, progress);
+        ArchivedState.copy(plan, writer, progress);
         writer.flush();
 
         // It is read back in the way of a starting instance.
         ArchivedState written = ArchivedState.newest(ArchiveSettings.of(target), plan.group(), lineage, Long.MAX_VALUE);
         if (written == null || written.index() != plan.loss().index()) {
-            throw new IOException("the copy of group " + plan.group() + " in " + target.location() + " was deleted while it was written. Stop all instances, and repeat the command");
+            throw new IOException("the copy of group " + plan.group() + " in " + target.location()
+                    + " was deleted while it was written. Stop all instances, and repeat the command");
         }
         written.copyTo(new Reading(cleanup), 0);
 
@@ -41,7 +50,8 @@ public record RestoredHistory(UUID lineage, long epoch, long index) {
         long millis = Math.max(writer.end().timestamp(), environment.currentTimeMillis());
         writer.append(List.of(LogEntry.barrier(index, epoch, millis)));
         for (Iterator<byte[]> commands = cleanup.commands(index + 1).iterator(); commands.hasNext(); ) {
-            writer.append(List.of(new LogEntry(++index, epoch, millis, LogEntry.Kind.COMMAND, 0, 0, 0, commands.next())));
+            writer.append(
+                    List.of(new LogEntry(++index, epoch, millis, LogEntry.Kind.COMMAND, 0, 0, 0, commands.next())));
         }
         writer.flush();
         return new RestoredHistory(lineage, epoch, index);
@@ -57,7 +67,9 @@ public record RestoredHistory(UUID lineage, long epoch, long index) {
         @Override
         public void append(List<LogEntry> entries) throws IOException {
             for (LogEntry entry : entries) {
-                if (entry.kind() == LogEntry.Kind.COMMAND) { cleanup.command(entry.payload()); }
+                if (entry.kind() == LogEntry.Kind.COMMAND) {
+                    cleanup.command(entry.payload());
+                }
             }
         }
     }

@@ -1,41 +1,55 @@
-package dev.handover.replication.internal.recover;
+package dev.handover.archive.internal.restore;
 
-import dev.handover.archive.ArchivedState;
-import dev.handover.archive.internal.format.ObjectWriter;
-import dev.handover.archive.ArchiveStore;
-import java.util.List;
-import dev.handover.archive.internal.format.KeyRing;
-import java.util.UUID;
-import dev.handover.replication.storage.SnapshotInfo;
-import dev.handover.replication.protocol.SnapshotPosition;
-import dev.handover.replication.protocol.LogEntry;
-import java.io.InputStream;
-import java.io.IOException;
 import dev.handover.GroupId;
-import dev.handover.internal.Environment;
-import dev.handover.archive.internal.format.EntryWriter;
 import dev.handover.NodeId;
+import dev.handover.archive.ArchiveStore;
+import dev.handover.archive.ArchivedState;
+import dev.handover.archive.internal.format.EntryWriter;
+import dev.handover.archive.internal.format.KeyRing;
+import dev.handover.archive.internal.format.ObjectWriter;
+import dev.handover.internal.Environment;
+import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.SnapshotPosition;
+import dev.handover.replication.storage.SnapshotInfo;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.UUID;
+
 /** Stores a state as a history of its own, without encryption. At most one log object is in memory. Not thread-safe. */
-final class HistoryWriter implements ArchivedState.Target {
+public final class HistoryWriter implements ArchivedState.Target {
     /** Stands for the tool in objects and configurations. */
-    static final NodeId NODE = NodeId.of("restore");
+    public static final NodeId NODE = NodeId.of("restore");
 
     private final ObjectWriter objects;
     private final UUID lineage;
     private EntryWriter pending = new EntryWriter();
     private SnapshotPosition end = SnapshotPosition.NONE;
 
-    HistoryWriter(Environment environment, ArchiveStore store, GroupId group, UUID lineage) {
+    public HistoryWriter(Environment environment, ArchiveStore store, GroupId group, UUID lineage) {
         objects = new ObjectWriter(environment, store, KeyRing.NONE, group, lineage, NODE);
         this.lineage = lineage;
     }
 
     /** Returns the last entry so far. */
-    SnapshotPosition end() { return end; }
+    public SnapshotPosition end() {
+        return end;
+    }
 
     @Override
     public void install(SnapshotInfo snapshot, InputStream content) throws IOException {
-        objects.snapshot(new SnapshotInfo(snapshot.id(), snapshot.position(), lineage, null, snapshot.featureLevel(), snapshot.createdAtMillis(), snapshot.bytes(), snapshot.contentChecksum()), null, content);
+        objects.snapshot(
+                new SnapshotInfo(
+                        snapshot.id(),
+                        snapshot.position(),
+                        lineage,
+                        null,
+                        snapshot.featureLevel(),
+                        snapshot.createdAtMillis(),
+                        snapshot.bytes(),
+                        snapshot.contentChecksum()),
+                null,
+                content);
         end = snapshot.position();
     }
 
@@ -44,12 +58,14 @@ final class HistoryWriter implements ArchivedState.Target {
         for (LogEntry entry : entries) {
             pending.add(entry);
             end = new SnapshotPosition(entry.index(), entry.epoch(), entry.timestamp());
-            if (pending.isFull()) { flush(); }
+            if (pending.isFull()) {
+                flush();
+            }
         }
     }
 
     /** Stores the entries that are still in memory. */
-    void flush() throws IOException {
+    public void flush() throws IOException {
         if (pending.size() > 0) {
             objects.log(pending.firstIndex(), end.index(), end.epoch(), end.timestamp(), pending);
             pending = new EntryWriter();
