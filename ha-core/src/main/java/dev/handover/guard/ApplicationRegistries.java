@@ -1,16 +1,25 @@
 package dev.handover.guard;
 
 import dev.handover.logging.Loggers;
+import io.github.resilience4j.bulkhead.Bulkhead;
 import io.github.resilience4j.bulkhead.BulkheadRegistry;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
+import io.github.resilience4j.core.ContextPropagator;
 import io.github.resilience4j.core.Registry;
+import io.github.resilience4j.ratelimiter.RateLimiter;
+import io.github.resilience4j.ratelimiter.RateLimiterRegistry;
+import io.github.resilience4j.retry.Retry;
 import io.github.resilience4j.retry.RetryRegistry;
+import io.github.resilience4j.timelimiter.TimeLimiter;
 import io.github.resilience4j.timelimiter.TimeLimiterRegistry;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -22,6 +31,8 @@ final class ApplicationRegistries {
     final BulkheadRegistry bulkheads;
     final TimeLimiterRegistry timeLimiters;
     final RetryRegistry retries;
+    final RateLimiterRegistry rateLimiters;
+    final List<ContextPropagator<?>> propagators;
 
     /** Names of the circuit breakers that guards have added. */
     private final Set<String> added = ConcurrentHashMap.newKeySet();
@@ -30,16 +41,68 @@ final class ApplicationRegistries {
             CircuitBreakerRegistry circuitBreakers,
             BulkheadRegistry bulkheads,
             TimeLimiterRegistry timeLimiters,
-            RetryRegistry retries) {
+            RetryRegistry retries,
+            RateLimiterRegistry rateLimiters,
+            List<ContextPropagator<?>> propagators) {
         this.circuitBreakers = circuitBreakers;
         this.bulkheads = bulkheads;
         this.timeLimiters = timeLimiters;
         this.retries = retries;
+        this.rateLimiters = rateLimiters;
+        this.propagators = List.copyOf(propagators);
     }
 
-    /** Returns the application's instance of a layer; null if there is none, or the guard sets the layer itself. */
-    static <E> @Nullable E instance(Registry<E, ?> registry, String name, String layer, boolean isSet) {
-        E found = registry.find(name).orElse(null);
+    @Nullable
+    CircuitBreaker breaker(String name, boolean isSet) {
+        return instance(
+                circuitBreakers,
+                circuitBreakers::circuitBreaker,
+                ChangedDefaults::ofBreaker,
+                name,
+                "circuit breaker",
+                isSet);
+    }
+
+    @Nullable
+    Bulkhead bulkhead(String name, boolean isSet) {
+        return instance(bulkheads, bulkheads::bulkhead, ChangedDefaults::ofBulkhead, name, "bulkhead", isSet);
+    }
+
+    @Nullable
+    TimeLimiter timeLimiter(String name, boolean isSet) {
+        return instance(
+                timeLimiters, timeLimiters::timeLimiter, ChangedDefaults::ofTimeLimiter, name, "time limiter", isSet);
+    }
+
+    @Nullable
+    Retry retry(String name, boolean isSet) {
+        return instance(retries, retries::retry, ChangedDefaults::ofRetry, name, "retry", isSet);
+    }
+
+    @Nullable
+    RateLimiter rateLimiter(String name, boolean isSet) {
+        return instance(
+                rateLimiters, rateLimiters::rateLimiter, ChangedDefaults::ofRateLimiter, name, "rate limiter", isSet);
+    }
+
+    /**
+     * Returns the application's instance of a layer, and creates it as the first call through Resilience4j's annotation
+     * would. Returns null if the application has not configured the layer, or the guard sets it itself.
+     */
+    private static <E, C> @Nullable E instance(
+            Registry<E, C> registry,
+            BiFunction<String, C, E> create,
+            Predicate<C> isChanged,
+            String name,
+            String layer,
+            boolean isSet) {
+        E found = registry.find(name)
+                .or(() -> registry.getConfiguration(name)
+                        .filter(config -> !name.equals("default"))
+                        .or(() -> Optional.of(registry.getDefaultConfig())
+                                .filter(config -> !isSet && isChanged.test(config)))
+                        .map(config -> create.apply(name, config)))
+                .orElse(null);
         if (found != null && isSet) {
             LOG.warn(
                     "guard '{}' sets its {} itself, so it does not use the settings of the application's"
@@ -52,26 +115,6 @@ final class ApplicationRegistries {
             LOG.info("guard '{}' uses the application's {} with this name", name, layer);
         }
         return found;
-    }
-
-    /** Returns whether the application has changed the settings of the breakers that it creates at their first use. */
-    boolean hasBreakerDefaults() {
-        return !settings(circuitBreakers.getDefaultConfig()).equals(settings(CircuitBreakerConfig.ofDefaults()));
-    }
-
-    private static List<Object> settings(CircuitBreakerConfig config) {
-        return List.of(
-                config.getFailureRateThreshold(),
-                config.getSlowCallRateThreshold(),
-                config.getSlowCallDurationThreshold(),
-                config.getSlidingWindowSize(),
-                config.getSlidingWindowType(),
-                config.getMinimumNumberOfCalls(),
-                config.getPermittedNumberOfCallsInHalfOpenState(),
-                config.getWaitIntervalFunctionInOpenState().apply(1),
-                config.getRecordExceptionPredicate(),
-                config.getIgnoreExceptionPredicate(),
-                config.getRecordResultPredicate());
     }
 
     /** Creates the only circuit breaker of this name, so that the application's meters and health show its state. */

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,9 @@ final class AsyncCall<T extends @Nullable Object> {
     private final Supplier<? extends CompletionStage<T>> call;
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private final Retry.@Nullable AsyncContext<T> context;
+    /** Null if no attempt can begin on another thread. */
+    private final @Nullable CallerContext caller;
+
     private volatile @Nullable Attempt current;
 
     /** Creates a call; {@code retry} is null for a call without retries. */
@@ -34,17 +38,27 @@ final class AsyncCall<T extends @Nullable Object> {
         this.pastBreaker = pastBreaker;
         this.call = call;
         context = retry == null ? null : retry.asyncContext();
+        caller = retry == null && layers.shared.rateLimiter() == null
+                ? null
+                : CallerContext.capture(layers.shared.propagators());
     }
 
     CompletableFuture<T> start() {
         if (context != null) {
             layers.retries.called();
         }
-        attempt();
+        attempt(null);
         if (!result.isDone()) {
             result.whenComplete((value, failure) -> abandon());
         }
         return result;
+    }
+
+    /** Starts a call that the observer can cancel while its first attempt begins. */
+    void start(Consumer<CompletableFuture<T>> observer) {
+        result.whenComplete((value, failure) -> abandon());
+        observer.accept(result);
+        start();
     }
 
     /** Ends the current attempt, because the result was completed or cancelled from outside. */
@@ -56,26 +70,59 @@ final class AsyncCall<T extends @Nullable Object> {
     }
 
     private void attempt() {
+        attempt(caller);
+    }
+
+    /** Begins an attempt; {@code restored} is null on the caller's own thread. */
+    private void attempt(@Nullable CallerContext restored) {
         if (result.isDone()) {
+            return;
+        }
+        long stamp = layers.shared.stamp();
+        long wait;
+        try {
+            wait = layers.admit(pastBreaker, stamp);
+        } catch (RuntimeException | Error e) {
+            refused(e);
+            return;
+        }
+        if (wait > 0) {
+            layers.time.after(wait, () -> enter(stamp, caller));
+        } else {
+            enter(stamp, restored);
+        }
+    }
+
+    private void refused(Throwable refusal) {
+        if (layers.shared.refused(refusal)) {
+            failed(refusal, idempotent);
+        } else {
+            result.completeExceptionally(refusal);
+        }
+    }
+
+    private void enter(long stamp, @Nullable CallerContext restored) {
+        if (result.isDone()) {
+            layers.abandoned(null);
             return;
         }
         Attempt attempt;
         try {
-            attempt = new Attempt(layers.enter(control, pastBreaker), layers.time.nanos());
+            attempt = new Attempt(layers.enter(control, pastBreaker, stamp), layers.time.nanos(), stamp);
         } catch (RuntimeException | Error e) { // a refusal, or the application's rate limit has failed
-            result.completeExceptionally(e);
+            refused(e);
             return;
         }
         current = attempt;
-        attempt.begin();
+        attempt.begin(restored);
         if (result.isDone()) {
             attempt.abandon(); // completed while the attempt began
         }
     }
 
     @SuppressWarnings("NullAway") // null only if T is nullable
-    private void answered(@Nullable T value) {
-        long wait = context == null ? -1 : layers.retryResultIn(context, value, idempotent);
+    private void answered(@Nullable T value, boolean hasValue) {
+        long wait = context == null || !hasValue ? -1 : layers.retryResultIn(context, value, idempotent);
         if (wait >= 0) {
             layers.time.after(wait, this::attempt);
             return;
@@ -106,20 +153,30 @@ final class AsyncCall<T extends @Nullable Object> {
     /** One attempt. It ends exactly once: with its stage, at the time limit, or when its result is no longer needed. */
     private final class Attempt extends Deadlines.Timed {
         private final @Nullable Bulkhead held;
+        /** A permit of the application's bulkhead, which a call that was given up keeps until its stage completes. */
+        private final @Nullable Bulkhead lasting;
+
         private final long begin;
+        private final long stamp;
         private final AtomicBoolean ended = new AtomicBoolean();
         private volatile @Nullable CompletionStage<T> stage;
+        private volatile boolean emitted;
+        private volatile long lastElementNanos;
 
-        Attempt(@Nullable Bulkhead held, long begin) {
-            this.held = held;
+        Attempt(@Nullable Bulkhead permit, long begin, long stamp) {
+            lasting = permit == layers.shared.bulkhead() ? permit : null;
+            held = lasting == null ? permit : null;
             this.begin = begin;
+            this.stamp = stamp;
         }
 
-        private void begin() {
+        private void begin(@Nullable CallerContext restored) {
             CompletionStage<T> begun;
             try {
-                begun = Objects.requireNonNull(call.get(), "the call gave no stage");
+                begun = Objects.requireNonNull(
+                        restored == null ? call.get() : restored.get(call), "the call gave no stage");
             } catch (GuardFullException e) { // the executor has refused the task
+                layers.leave(lasting, -1);
                 if (end()) {
                     layers.abandoned(held);
                     result.completeExceptionally(e);
@@ -136,42 +193,88 @@ final class AsyncCall<T extends @Nullable Object> {
             }
             if (isEnded()) {
                 cancelStage(); // another thread ended the attempt before it could see the stage
+            } else if (begun instanceof ReactiveAttempt reactive) {
+                subscribe(reactive, restored);
+            }
+        }
+
+        private void subscribe(ReactiveAttempt reactive, @Nullable CallerContext restored) {
+            try {
+                if (restored == null) {
+                    reactive.subscribe(this::element);
+                } else {
+                    restored.get(() -> {
+                        reactive.subscribe(this::element);
+                        return reactive;
+                    });
+                }
+            } catch (Throwable e) {
+                reactive.completeExceptionally(e);
+            }
+        }
+
+        private void element() {
+            lastElementNanos = layers.time.nanos();
+            emitted = true;
+        }
+
+        /** A stream is not repeated after an element, because its subscriber would get elements twice. */
+        private void retryOrFail(Throwable failure) {
+            if (emitted) {
+                result.completeExceptionally(failure);
+            } else {
+                failed(failure, idempotent);
             }
         }
 
         private void completed(@Nullable T value, @Nullable Throwable failure) {
+            layers.leave(lasting, -1);
             if (!end()) {
                 return;
             }
             long nanos = layers.time.nanos() - begin;
             if (failure == null) {
-                layers.succeeded(held, nanos, value);
-                answered(value);
+                layers.succeeded(held, nanos, stamp, value);
+                answered(value, value != null || !(stage instanceof ReactiveAttempt));
             } else {
                 Throwable cause = Guard.unwrapped(failure);
-                layers.failed(held, nanos, cause);
-                failed(cause, idempotent);
+                layers.failed(held, nanos, stamp, cause);
+                retryOrFail(cause);
             }
         }
 
         @Override
         void expire() {
+            if (emitted && layers.shared.limiter() != null && !isEnded()) { // it limits the wait for each element
+                long left = lastElementNanos + layers.limitNanos() - layers.time.nanos();
+                if (left > 0) {
+                    layers.time.after(left, this::expire);
+                    return;
+                }
+            }
+
             if (end()) {
                 if (stage instanceof ExecutorCall<T> queued && queued.drop()) {
                     failed(layers.notBegun(held), true);
                     return;
                 }
-                GuardTimeoutException failure = layers.timedOut(held, layers.time.nanos() - begin);
-                if (layers.interrupts()) {
+                GuardTimeoutException failure = layers.timedOut(held, layers.time.nanos() - begin, stamp);
+                if (layers.interrupts()
+                        || (stage instanceof ReactiveAttempt reactive
+                                && (reactive.isStream() || layers.shared.limiter() != null))) {
                     cancelStage();
                 }
-                failed(failure, idempotent);
+                retryOrFail(failure);
             }
         }
 
         private void abandon() {
             if (end()) {
-                layers.abandoned(held);
+                if (emitted) {
+                    layers.succeeded(held, layers.time.nanos() - begin, stamp, null);
+                } else {
+                    layers.abandoned(held);
+                }
                 cancelStage();
             }
         }

@@ -30,7 +30,12 @@ final class Deadlines {
     }
 
     void enter(Timed timed) {
-        timed.at = time.nanos() + delayNanos;
+        enter(timed, time.nanos());
+    }
+
+    /** Adds an entry, for a caller that has just read the clock. */
+    void enter(Timed timed, long now) {
+        timed.at = now + delayNanos;
         dropEnded();
         queue.add(timed);
         if (!armed.get() && armed.compareAndSet(false, true)) {

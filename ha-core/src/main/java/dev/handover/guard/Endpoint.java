@@ -212,7 +212,9 @@ final class Endpoint<T> {
 
         /** Returns whether the call may be repeated at another endpoint after this failure. */
         boolean mayRetry(Throwable failure, boolean idempotent) {
-            return guard.layers().mayRetry(failure, idempotent);
+            Layers layers = guard.layers();
+            return layers.mayRetry(failure, idempotent)
+                    && !(ClientErrors.includes(failure) && layers.isAnswer(failure));
         }
 
         /** Ends a call that the endpoint's own guard has refused. */

@@ -18,6 +18,10 @@ final class EndpointCall<T, R extends @Nullable Object> {
     private final CompletableFuture<R> result = new CompletableFuture<>();
     private final Iterator<Endpoint<T>> order;
     private final List<Running<T, R>> running = new ArrayList<>(2);
+    private final CallerContext caller;
+    /** The caller's thread while it starts the call, which needs no copy of its context. */
+    private volatile @Nullable Thread starter = Thread.currentThread();
+
     private @Nullable Throwable last;
     private @Nullable GuardRefusedException refusal;
     private int starting;
@@ -30,11 +34,14 @@ final class EndpointCall<T, R extends @Nullable Object> {
         this.idempotent = idempotent;
         this.call = call;
         order = shared.order().iterator();
+        caller = CallerContext.capture(
+                shared.endpoints.get(0).guard.layers().shared.propagators());
     }
 
     CompletableFuture<R> start() {
         shared.failOvers.called();
         next();
+        starter = null;
         if (!result.isDone()) {
             result.whenComplete((value, failure) -> cancelOthers(failure == null));
             if (idempotent && shared.hedging != null) {
@@ -90,7 +97,9 @@ final class EndpointCall<T, R extends @Nullable Object> {
     private boolean asks(Endpoint<T>.Use use) {
         CompletableFuture<R> stage = use.guard().stage(() -> {
             use.begun = true;
-            return call.apply(use.target());
+            return starter == Thread.currentThread()
+                    ? call.apply(use.target())
+                    : caller.get(() -> call.apply(use.target()));
         });
         GuardRefusedException refused = use.begun ? null : refusalOf(stage);
         if (refused != null) {
@@ -147,6 +156,14 @@ final class EndpointCall<T, R extends @Nullable Object> {
             return;
         }
         Throwable cause = Guard.unwrapped(failure);
+        if (!attempt.use.begun && cause instanceof GuardRefusedException refused) { // after a wait for a rate limiter
+            attempt.use.refused();
+            synchronized (this) {
+                refusal = EndpointGroup.sooner(refusal, refused);
+            }
+            next();
+            return;
+        }
         attempt.use.failed(cause);
         synchronized (this) {
             last = cause;

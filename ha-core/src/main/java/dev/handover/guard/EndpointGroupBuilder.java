@@ -186,7 +186,7 @@ public final class EndpointGroupBuilder<T> {
                     endpoints.size(),
                     endpoint,
                     Objects.requireNonNull(targets.get(endpoint)),
-                    guard.build(),
+                    guard.ofEndpoint().build(),
                     detector,
                     time));
         }

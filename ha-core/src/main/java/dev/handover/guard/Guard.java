@@ -1,5 +1,6 @@
 package dev.handover.guard;
 
+import dev.handover.FencedException;
 import io.github.resilience4j.bulkhead.Bulkhead;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.retry.Retry;
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Calls run on the caller's thread, on the given executor, or where their stage completes. Time-outs and further
  * attempts of stages begin on threads that all guards share and that end when they are idle. May be used by any number
  * of threads.
+ *
+ * <p>Further attempts have the caller's MDC, and the values of Micrometer's context propagation if it is present.
+ * Layers {@linkplain GuardRegistry#sharing of the application} follow Resilience4j's rules.
  *
  * <p>Time limits hold even if the application blocks the JDK's common pool. An answer of {@code HttpClient.sendAsync}
  * passes through that pool, and is late then.
@@ -116,7 +121,7 @@ public final class Guard {
      * Makes the call on this thread. The guard never interrupts the caller's thread, because an interrupt would close
      * the file channels and connections in use. So the time limit does not end the call: one that takes longer counts
      * as a failure while it is still running, and its result is returned when it ends. Use {@link #submit} or {@link
-     * #stage} for a bound that holds.
+     * #stage} for a bound that holds. A circuit breaker of the application counts only the call's real outcome.
      *
      * @throws GuardRefusedException if the call was not made
      * @throws Exception from the call. If the thread is interrupted between two attempts, this is the failure of the
@@ -157,29 +162,34 @@ public final class Guard {
     }
 
     private <T extends @Nullable Object> T once(Callable<? extends T> call, Runnable whenOverdue) throws Exception {
-        Bulkhead held = layers.enter(control, pastBreaker);
+        long stamp = layers.shared.stamp();
+        long wait = layers.admit(pastBreaker, stamp);
+        if (wait > 0 && !slept(wait)) {
+            layers.abandoned(null);
+            throw new GuardFullException(layers.name);
+        }
+        Bulkhead held = layers.enter(control, pastBreaker, stamp);
         long begin = layers.time.nanos();
-        BlockingCall attempt = new BlockingCall(() -> {
-            layers.overdue();
-            whenOverdue.run();
-        });
+        BlockingCall attempt = new BlockingCall(layers, whenOverdue);
         if (layers.deadlines != null) {
-            layers.deadlines.enter(attempt);
+            layers.deadlines.enter(attempt, begin);
         }
         T result;
         try {
             result = call.call();
         } catch (InterruptedException e) {
-            if (attempt.end()) {
+            if (!attempt.end()) {
+                layers.leave(held, -1);
+            } else if (layers.shared.breaker() == null) {
                 layers.abandoned(held);
             } else {
-                layers.leave(held, -1);
+                layers.failed(held, layers.time.nanos() - begin, stamp, e);
             }
             throw e;
         } catch (Throwable e) {
             long nanos = layers.time.nanos() - begin;
             if (attempt.end()) {
-                layers.failed(held, nanos, e);
+                layers.failed(held, nanos, stamp, e);
             } else {
                 layers.leave(held, nanos);
             }
@@ -187,7 +197,7 @@ public final class Guard {
         }
         long nanos = layers.time.nanos() - begin;
         if (attempt.end()) {
-            layers.succeeded(held, nanos, result);
+            layers.succeeded(held, nanos, stamp, result);
         } else {
             layers.leave(held, nanos);
         }
@@ -231,7 +241,39 @@ public final class Guard {
      *     GuardRefusedException} or {@link GuardTimeoutException}
      */
     public <T extends @Nullable Object> CompletableFuture<T> stage(Supplier<? extends CompletionStage<T>> call) {
-        return new AsyncCall<>(layers, retrying ? layers.retry : null, idempotent, control, pastBreaker, call).start();
+        return asyncCall(call).start();
+    }
+
+    <T extends @Nullable Object> AsyncCall<T> asyncCall(Supplier<? extends CompletionStage<T>> call) {
+        return new AsyncCall<>(layers, retrying ? layers.retry : null, idempotent, control, pastBreaker, call);
+    }
+
+    /**
+     * Makes the call as {@link #call} does, and returns the fallback's result if the call is refused or its last
+     * attempt fails. The breaker still counts the failure.
+     *
+     * @throws InterruptedException from the call. It gets no fallback, nor does an error or a {@link
+     *     dev.handover.FencedException}
+     */
+    public <T extends @Nullable Object> T callOrElse(
+            Callable<? extends T> call, Function<? super Exception, ? extends T> fallback) throws InterruptedException {
+        try {
+            return call(call);
+        } catch (InterruptedException | FencedException e) {
+            throw e;
+        } catch (Exception e) {
+            return fallback.apply(e);
+        }
+    }
+
+    /**
+     * Makes the call as {@link #stage} does, with a fallback as for {@link #callOrElse}, which also covers time-outs.
+     * The fallback runs with the caller's context, on the thread on which the call failed.
+     */
+    public <T extends @Nullable Object> CompletableFuture<T> stageOrElse(
+            Supplier<? extends CompletionStage<T>> call, Function<? super Exception, ? extends T> fallback) {
+        return Fallbacks.<T>recover(
+                layers.shared, stage(call), failure -> CompletableFuture.completedFuture(fallback.apply(failure)));
     }
 
     /**

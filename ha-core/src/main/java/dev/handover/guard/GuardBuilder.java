@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a {@link Guard}. The defaults are a circuit breaker, an adaptive bulkhead, a time limit of 2 s, and no
- * retries.
+ * retries. With a circuit breaker {@linkplain GuardRegistry#sharing of the application}, there is no default time
+ * limit.
  */
 public final class GuardBuilder {
     /** Maximum number of retries per hundred calls. */
@@ -46,6 +47,7 @@ public final class GuardBuilder {
     private Predicate<? super Exception> notCarriedOut = failure -> false;
 
     private boolean critical;
+    private boolean ofEndpoint;
     private boolean setsBreaker;
     private boolean setsBulkhead;
     private boolean setsTimeLimit;
@@ -160,7 +162,8 @@ public final class GuardBuilder {
     }
 
     /**
-     * Sets after how long a call is given up. Default 2 s. Too short: slow answers are discarded and requested again;
+     * Sets after how long an asynchronous call is given up. A {@linkplain Guard#call blocking call} is never given up.
+     * Default 2 s. Too short: slow answers are discarded and requested again;
      * too long: permits are held by calls whose callers have gone. More than a hundred years, such as {@code
      * ChronoUnit.FOREVER.getDuration()}, means no time limit.
      */
@@ -266,6 +269,12 @@ public final class GuardBuilder {
         return breaking;
     }
 
+    /** Leaves out the application's default retries, because a group's next attempt goes to another endpoint. */
+    GuardBuilder ofEndpoint() {
+        ofEndpoint = true;
+        return this;
+    }
+
     GuardBuilder time(Time time) {
         this.time = time;
         return this;
@@ -283,33 +292,39 @@ public final class GuardBuilder {
 
     private Layers layers(GuardRegistry target) {
         Layers.OpenUntil openUntil = new Layers.OpenUntil();
-        TimeLimiter newLimiter = newLimiter(target);
+        ApplicationRegistries application = target.application;
+        ApplicationLayers shared = new ApplicationLayers(
+                breaking ? application.breaker(name, setsBreaker) : null,
+                bulkheaded ? application.bulkhead(name, setsBulkhead) : null,
+                timeLimit != null ? application.timeLimiter(name, setsTimeLimit) : null,
+                ofEndpoint && application.retries.find(name).isEmpty() ? null : application.retry(name, retry != null),
+                application.rateLimiter(name, rateLimit != null),
+                application.propagators);
+        TimeLimiter newLimiter = newLimiter(target, shared);
         Duration slow = newLimiter == null
                 ? Duration.ofSeconds(60)
                 : newLimiter.getTimeLimiterConfig().getTimeoutDuration();
-        CircuitBreaker newBreaker = breaking ? newBreaker(target, openUntil, slow) : null;
+        CircuitBreaker newBreaker = breaking ? newBreaker(target, shared.breaker(), openUntil, slow) : null;
         Bulkhead newReserve = bulkheaded && reserve > 0 ? fixed(target, name + GuardRegistry.CONTROL, reserve) : null;
         return new Layers(
                 name,
                 time,
                 newBreaker,
                 openUntil,
-                bulkheaded ? bulkhead(target, slow) : null,
+                bulkheaded ? bulkhead(target, shared.bulkhead(), slow) : null,
                 newReserve,
                 rateLimit,
                 newLimiter,
-                newRetry(target),
+                newRetry(target, shared.retry()),
+                shared,
                 notCarriedOut,
                 critical,
                 new BreakerProbe(name, time, newBreaker, probe));
     }
 
-    private CircuitBreaker newBreaker(GuardRegistry target, Layers.OpenUntil openUntil, Duration slow) {
-        if (!setsBreaker && target.application.hasBreakerDefaults()) {
-            target.application.circuitBreakers.circuitBreaker(name); // as the application's first call would
-        }
-        CircuitBreaker used = ApplicationRegistries.instance(
-                target.application.circuitBreakers, name, "circuit breaker", setsBreaker);
+    private CircuitBreaker newBreaker(
+            GuardRegistry target, @Nullable CircuitBreaker shared, Layers.OpenUntil openUntil, Duration slow) {
+        CircuitBreaker used = shared;
         if (used == null) {
             used = target.application.add(name, breakerConfig(openUntil, slow));
         } else {
@@ -321,12 +336,12 @@ public final class GuardBuilder {
         return used;
     }
 
-    private @Nullable TimeLimiter newLimiter(GuardRegistry target) {
-        if (timeLimit == null) {
+    private @Nullable TimeLimiter newLimiter(GuardRegistry target, ApplicationLayers application) {
+        TimeLimiter shared = application.limiter();
+        // The default limit would fail calls that the application's breaker accepts.
+        if (timeLimit == null || (shared == null && !setsTimeLimit && application.breaker() != null)) {
             return null;
         }
-        TimeLimiter shared =
-                ApplicationRegistries.instance(target.application.timeLimiters, name, "time limiter", setsTimeLimit);
         TimeLimiterConfig config = TimeLimiterConfig.custom()
                 .timeoutDuration(timeLimit)
                 .cancelRunningFuture(interrupting)
@@ -339,8 +354,7 @@ public final class GuardBuilder {
         return shared;
     }
 
-    private @Nullable Retry newRetry(GuardRegistry target) {
-        Retry shared = ApplicationRegistries.instance(target.application.retries, name, "retry", retry != null);
+    private @Nullable Retry newRetry(GuardRegistry target, @Nullable Retry shared) {
         if (shared == null) {
             return retry == null ? null : target.retries().retry(name, retryConfig(retry));
         }
@@ -380,8 +394,7 @@ public final class GuardBuilder {
                 .build();
     }
 
-    private Bulkhead bulkhead(GuardRegistry target, Duration slow) {
-        Bulkhead shared = ApplicationRegistries.instance(target.application.bulkheads, name, "bulkhead", setsBulkhead);
+    private Bulkhead bulkhead(GuardRegistry target, @Nullable Bulkhead shared, Duration slow) {
         if (shared != null) {
             return registered(target, shared, shared.getBulkheadConfig());
         }
@@ -412,9 +425,12 @@ public final class GuardBuilder {
     }
 
     private static RetryConfig retryConfig(Consumer<RetryConfig.Builder<Object>> chosen) {
-        RetryConfig.Builder<Object> settings = new LongDurations.RetryBuilder();
+        LongDurations.RetryBuilder settings = new LongDurations.RetryBuilder();
         RetrySettings.attempts(3).applyTo(settings);
         chosen.accept(settings);
+        if (!settings.namesExceptions()) {
+            settings.retryOnException(failure -> !ClientErrors.includes(failure));
+        }
         return settings.build();
     }
 }

@@ -10,6 +10,8 @@ public final class GuardFullException extends GuardRefusedException {
     private static final long serialVersionUID = 1L;
     private static final Duration A_MOMENT = Duration.ofMillis(50);
 
+    private boolean beyondRate;
+
     GuardFullException(String guard, int limit, Duration retryAfter) {
         super(
                 guard,
@@ -24,6 +26,7 @@ public final class GuardFullException extends GuardRefusedException {
                 guard,
                 A_MOMENT,
                 "guard '" + guard + "' has refused a call beyond its rate limit; try again later, or send less");
+        beyondRate = true;
     }
 
     GuardFullException(String guard, Duration retryAfter, Throwable rejected) {
@@ -33,5 +36,9 @@ public final class GuardFullException extends GuardRefusedException {
                 "guard '" + guard + "' was refused a thread by the executor (" + rejected.getMessage()
                         + "); try again in " + retryAfter.toMillis() + " ms, or send less");
         initCause(rejected);
+    }
+
+    boolean isBeyondRate() {
+        return beyondRate;
     }
 }

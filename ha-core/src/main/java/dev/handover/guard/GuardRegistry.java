@@ -2,6 +2,8 @@ package dev.handover.guard;
 
 import io.github.resilience4j.bulkhead.BulkheadRegistry;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
+import io.github.resilience4j.core.ContextPropagator;
+import io.github.resilience4j.ratelimiter.RateLimiterRegistry;
 import io.github.resilience4j.retry.RetryRegistry;
 import io.github.resilience4j.timelimiter.TimeLimiterConfig;
 import io.github.resilience4j.timelimiter.TimeLimiterRegistry;
@@ -37,22 +39,27 @@ public final class GuardRegistry {
             @Nullable CircuitBreakerRegistry circuitBreakers,
             @Nullable BulkheadRegistry bulkheads,
             @Nullable TimeLimiterRegistry timeLimiters,
-            @Nullable RetryRegistry retries) {
+            @Nullable RetryRegistry retries,
+            @Nullable RateLimiterRegistry rateLimiters,
+            List<ContextPropagator<?>> propagators) {
         application = new ApplicationRegistries(
                 circuitBreakers != null ? circuitBreakers : this.circuitBreakers,
                 bulkheads != null ? bulkheads : BulkheadRegistry.ofDefaults(),
                 timeLimiters != null ? timeLimiters : this.timeLimiters,
-                retries != null ? retries : this.retries);
+                retries != null ? retries : this.retries,
+                rateLimiters != null ? rateLimiters : RateLimiterRegistry.ofDefaults(),
+                propagators);
     }
 
     /** Returns an empty registry. */
     public static GuardRegistry create() {
-        return new GuardRegistry(null, null, null, null);
+        return sharing(null, null, null, null);
     }
 
     /**
      * Returns an empty registry for an application that uses Resilience4j itself. For each layer that its builder does
-     * not set, a guard uses the application's instance with the same name, if there is one. Such a bulkhead may block
+     * not set, a guard uses the application's instance with the same name, or creates it from the configuration with
+     * that name, or from defaults that the application has changed. Such a bulkhead may block
      * the caller for its {@code maxWaitDuration}.
      *
      * <p>A circuit breaker that a guard creates is added to the application's registry, in place of any with its name.
@@ -63,7 +70,23 @@ public final class GuardRegistry {
             @Nullable BulkheadRegistry bulkheads,
             @Nullable TimeLimiterRegistry timeLimiters,
             @Nullable RetryRegistry retries) {
-        return new GuardRegistry(circuitBreakers, bulkheads, timeLimiters, retries);
+        return sharing(circuitBreakers, bulkheads, timeLimiters, retries, null, List.of());
+    }
+
+    /**
+     * Returns a registry whose guards also use the application's rate limiters.
+     *
+     * @param propagators carry the caller's thread-local values to later attempts, besides the MDC and the values of
+     *     Micrometer's context propagation
+     */
+    public static GuardRegistry sharing(
+            @Nullable CircuitBreakerRegistry circuitBreakers,
+            @Nullable BulkheadRegistry bulkheads,
+            @Nullable TimeLimiterRegistry timeLimiters,
+            @Nullable RetryRegistry retries,
+            @Nullable RateLimiterRegistry rateLimiters,
+            List<ContextPropagator<?>> propagators) {
+        return new GuardRegistry(circuitBreakers, bulkheads, timeLimiters, retries, rateLimiters, propagators);
     }
 
     synchronized Guard register(String name, Supplier<Guard> build) {

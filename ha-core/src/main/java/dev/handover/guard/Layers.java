@@ -4,9 +4,13 @@ import dev.handover.FencedException;
 import dev.handover.HandoverException;
 import dev.handover.logging.Loggers;
 import io.github.resilience4j.bulkhead.Bulkhead;
+import io.github.resilience4j.bulkhead.BulkheadFullException;
+import io.github.resilience4j.circuitbreaker.CallNotPermittedException;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.core.IntervalFunction;
+import io.github.resilience4j.ratelimiter.RateLimiter;
+import io.github.resilience4j.ratelimiter.RequestNotPermitted;
 import io.github.resilience4j.retry.MaxRetriesExceededException;
 import io.github.resilience4j.retry.Retry;
 import io.github.resilience4j.timelimiter.TimeLimiter;
@@ -27,11 +31,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The layers of one guard. Each attempt passes them by a call of {@link #enter}, and then of exactly one of
+ * The layers of one guard. Each attempt passes them by {@link #admit} and {@link #enter}, and then by exactly one of
  * {@link #succeeded}, {@link #failed}, {@link #timedOut} and {@link #abandoned}, or of {@link #overdue} and
  * {@link #leave}.
  */
-final class Layers {
+final class Layers implements BlockingCall.Counter {
     private static final Logger LOG = Loggers.of(Guard.class);
     private static final long SOONEST_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long LATEST_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -46,6 +50,7 @@ final class Layers {
     final @Nullable TimeLimiter limiter;
     final @Nullable Deadlines deadlines;
     final @Nullable Retry retry;
+    final ApplicationLayers shared;
     final Budget retries = new Budget(GuardBuilder.RETRY_PERCENT);
     final LongAdder unaffordable = new LongAdder();
     private final @Nullable BooleanSupplier rateLimit;
@@ -93,6 +98,7 @@ final class Layers {
             @Nullable BooleanSupplier rateLimit,
             @Nullable TimeLimiter limiter,
             @Nullable Retry retry,
+            ApplicationLayers shared,
             Predicate<? super Exception> notCarriedOut,
             boolean critical,
             BreakerProbe service) {
@@ -107,39 +113,86 @@ final class Layers {
         this.rateLimit = rateLimit;
         this.limiter = limiter;
         this.retry = retry;
+        this.shared = shared;
         this.notCarriedOut = notCarriedOut;
         probes = new HungProbes(time);
         breakerLog = new BreakerLog(name, time);
         adaptive = bulkhead instanceof AdaptiveBulkhead found ? found : null;
-        deadlines = limiter == null
-                ? null
-                : new Deadlines(
-                        time,
-                        limiter.getTimeLimiterConfig().getTimeoutDuration().toNanos());
+        deadlines = limiter == null ? null : new Deadlines(time, limitNanos());
     }
 
     /**
-     * Admits an attempt, or throws a {@link GuardRefusedException}. Returns the bulkhead that has given a permit; null
-     * if there is none. With {@code pastBreaker}, an open breaker does not refuse the attempt.
+     * Asks the breaker and the application's rate limiter, or throws a {@link GuardRefusedException}. Returns the
+     * nanoseconds to wait before {@link #enter}. With {@code pastBreaker}, an open breaker does not refuse the attempt.
      */
-    @Nullable
-    Bulkhead enter(boolean control, boolean pastBreaker) {
+    long admit(boolean pastBreaker, long stamp) {
         if (breaker != null && !pastBreaker && !breaker.tryAcquirePermission()) {
-            probes.refused(breaker);
+            if (shared.breaker() == null) {
+                probes.refused(breaker);
+            }
             breakerLog.check(breaker);
             throw new GuardOpenException(name, breaker.getState().toString(), closedAgainIn(breaker));
         }
+        RateLimiter rate = shared.rateLimiter();
+        long wait = rate == null ? 0 : rate.reservePermission();
+        if (wait < 0) {
+            throw refused(new GuardFullException(name), pastBreaker, stamp);
+        }
+        return wait;
+    }
+
+    /** Returns the bulkhead that has given a permit, or throws a {@link GuardFullException}; null if there is none. */
+    @Nullable
+    Bulkhead enter(boolean control, boolean pastBreaker, long stamp) {
         if (bulkhead == null || bulkhead.tryAcquirePermission()) {
             return withinRate(bulkhead, pastBreaker);
         }
         if (control && reserve != null && reserve.tryAcquirePermission()) {
             return withinRate(reserve, pastBreaker);
         }
-        if (breaker != null && !pastBreaker) {
-            breaker.releasePermission(); // a full bulkhead says nothing about the called service
-        }
+        throw refused(
+                new GuardFullException(name, bulkhead.getMetrics().getMaxAllowedConcurrentCalls(), turnover()),
+                pastBreaker,
+                stamp);
+    }
+
+    /** A refusal says nothing about the service. Between the application's layers, its own settings decide that. */
+    private GuardFullException refused(GuardFullException refusal, boolean pastBreaker, long stamp) {
         full.increment();
-        throw new GuardFullException(name, bulkhead.getMetrics().getMaxAllowedConcurrentCalls(), turnover());
+        if (breaker != null && !pastBreaker) {
+            if (shared.breaker() != null && shared.refused(refusal)) {
+                notifyLayer(
+                        breaker,
+                        known -> known.onError(elapsed(0, stamp), TimeUnit.NANOSECONDS, conventional(refusal)));
+            } else {
+                breaker.releasePermission();
+            }
+        }
+        return refusal;
+    }
+
+    /** Returns the duration of an attempt for the breaker. */
+    private long elapsed(long nanos, long stamp) {
+        CircuitBreaker known = shared.breaker();
+        return known == null ? nanos : known.getTimestampUnit().toNanos(known.getCurrentTimestamp() - stamp);
+    }
+
+    /** Returns Resilience4j's exception for a refusal or time-out of this guard, and other failures unchanged. */
+    Throwable conventional(Throwable failure) {
+        if (failure instanceof GuardTimeoutException late && late.guard().equals(name)) {
+            return new TimeoutException(late.getMessage());
+        }
+        if (failure instanceof GuardOpenException open && open.guard().equals(name) && breaker != null) {
+            return CallNotPermittedException.createCallNotPermittedException(breaker);
+        }
+        if (failure instanceof GuardFullException refusal && refusal.guard().equals(name)) {
+            RateLimiter rate = shared.rateLimiter();
+            if (refusal.isBeyondRate()) {
+                return rate == null ? failure : RequestNotPermitted.createRequestNotPermitted(rate);
+            }
+            return bulkhead == null ? failure : BulkheadFullException.createBulkheadFullException(bulkhead);
+        }
+        return failure;
     }
 
     /** Asks the rate limit last, so that a call that is refused for another reason costs none of its permits. */
@@ -162,24 +215,28 @@ final class Layers {
         return held;
     }
 
-    void succeeded(@Nullable Bulkhead held, long nanos, @Nullable Object result) {
+    void succeeded(@Nullable Bulkhead held, long nanos, long stamp, @Nullable Object result) {
         leave(held, nanos);
         succeeded.increment();
         long mean = meanNanos;
         meanNanos = mean + (nanos - mean) / 16; // an estimate, so lost updates do no harm
-        notifyLayer(breaker, known -> known.onResult(nanos, TimeUnit.NANOSECONDS, result));
+        notifyLayer(breaker, known -> known.onResult(elapsed(nanos, stamp), TimeUnit.NANOSECONDS, result));
         notifyLayer(limiter, TimeLimiter::onSuccess);
+        if (shared.rateLimiter() != null) {
+            notifyLayer(shared.rateLimiter(), known -> known.onResult(result));
+        }
     }
 
-    void failed(@Nullable Bulkhead held, long nanos, Throwable failure) {
+    void failed(@Nullable Bulkhead held, long nanos, long stamp, Throwable failure) {
         leave(held, -1);
         (isAnswer(failure) ? succeeded : failed).increment();
-        notifyLayer(breaker, known -> known.onError(nanos, TimeUnit.NANOSECONDS, failure));
+        notifyLayer(breaker, known -> known.onError(elapsed(nanos, stamp), TimeUnit.NANOSECONDS, failure));
         notifyLayer(limiter, known -> known.onError(failure));
+        notifyLayer(shared.rateLimiter(), known -> known.onError(failure));
     }
 
     /** Returns whether the failure counts as an answer: the breaker does not record it, and no guard refused. */
-    private boolean isAnswer(Throwable failure) {
+    boolean isAnswer(Throwable failure) {
         if (breaker == null || failure instanceof GuardRefusedException) {
             return failure instanceof FencedException || ClientErrors.includes(failure);
         }
@@ -192,19 +249,33 @@ final class Layers {
         }
     }
 
-    GuardTimeoutException timedOut(@Nullable Bulkhead held, long nanos) {
+    GuardTimeoutException timedOut(@Nullable Bulkhead held, long nanos, long stamp) {
         leave(held, nanos);
         failed.increment();
         GuardTimeoutException failure = new GuardTimeoutException(name, limit());
-        notifyLayer(breaker, known -> known.onError(nanos, TimeUnit.NANOSECONDS, recordable(known, failure)));
+        notifyLayer(
+                breaker,
+                known -> known.onError(elapsed(nanos, stamp), TimeUnit.NANOSECONDS, recordable(known, failure)));
+        notifyLayer(shared.rateLimiter(), known -> known.onError(conventional(failure)));
         notifyLayer(limiter, known -> known.onError(new TimeoutException(failure.getMessage())));
         return failure;
     }
 
     /**
+     * Returns whether a blocking call counts as a failure at the time limit. Otherwise its real outcome counts: in the
+     * application's breaker, and in one that would take a time-out for a success.
+     */
+    @Override
+    public boolean countsOverdue() {
+        GuardTimeoutException late = GuardTimeoutException.stillRunning(name, limit());
+        return shared.breaker() == null && !(isAnswer(late) && isAnswer(conventional(late)));
+    }
+
+    /**
      * Counts a call on its caller's thread that has exceeded the time limit. The call continues and keeps its permit.
      */
-    void overdue() {
+    @Override
+    public void overdue() {
         failed.increment();
         GuardTimeoutException failure = GuardTimeoutException.stillRunning(name, limit());
         notifyLayer(
@@ -213,7 +284,10 @@ final class Layers {
     }
 
     /** A breaker that lists its failures knows the JDK's time-out, and would count the guard's as a success. */
-    private static Exception recordable(CircuitBreaker known, GuardTimeoutException failure) {
+    private Throwable recordable(CircuitBreaker known, GuardTimeoutException failure) {
+        if (shared.breaker() != null) {
+            return conventional(failure);
+        }
         CircuitBreakerConfig config = known.getCircuitBreakerConfig();
         return config.getRecordExceptionPredicate()
                         .or(config.getIgnoreExceptionPredicate())
@@ -283,6 +357,10 @@ final class Layers {
      */
     long retryIn(Retry.AsyncContext<?> context, Throwable failure, boolean repeatable) {
         Retry known = retry;
+        if (known != null && shared.retry() != null) {
+            boolean allowed = (repeatable && shared.refused(failure)) || mayRetry(failure, repeatable);
+            return allowed ? paid(known, () -> context.onError(conventional(failure))) : -1;
+        }
         if (known == null || !mayRetry(failure, repeatable)) {
             return -1;
         }
@@ -309,7 +387,7 @@ final class Layers {
             LOG.error("guard '{}': a predicate or listener of {} failed; the call is not tried again", name, known, e);
             return -1;
         }
-        if (millis >= 0 && !retries.spend()) {
+        if (millis >= 0 && shared.retry() == null && !retries.spend()) {
             unaffordable.increment();
             return -1;
         }
@@ -402,7 +480,7 @@ final class Layers {
 
     /** Returns the time limit; {@link Long#MAX_VALUE} if there is none. */
     long limitNanos() {
-        return limiter == null ? Long.MAX_VALUE : limit().toNanos();
+        return limiter == null ? Long.MAX_VALUE : LongDurations.bounded(limit()).toNanos();
     }
 
     Duration limit() {

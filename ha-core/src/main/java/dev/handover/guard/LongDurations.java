@@ -3,6 +3,7 @@ package dev.handover.guard;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.retry.RetryConfig;
 import java.time.Duration;
+import java.util.function.Predicate;
 
 /**
  * Handles durations that mean "for ever", such as {@code ChronoUnit.FOREVER.getDuration()}. In milliseconds or
@@ -47,6 +48,19 @@ final class LongDurations {
 
     /** Resilience4j's settings of retries, which accept such durations. */
     static final class RetryBuilder extends RetryConfig.Builder<Object> {
+        private boolean hasPredicate;
+
+        @Override
+        public RetryConfig.Builder<Object> retryOnException(Predicate<Throwable> predicate) {
+            hasPredicate = true;
+            return super.retryOnException(predicate);
+        }
+
+        /** Returns whether the settings select the exceptions to retry, by a predicate or a list. */
+        boolean namesExceptions() {
+            return hasPredicate || !build().getExceptionPredicate().test(new Throwable());
+        }
+
         @Override
         public RetryConfig.Builder<Object> waitDuration(Duration wait) {
             return super.waitDuration(bounded(wait));

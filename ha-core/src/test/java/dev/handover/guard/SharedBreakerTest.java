@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
+import io.github.resilience4j.timelimiter.TimeLimiterConfig;
+import io.github.resilience4j.timelimiter.TimeLimiterRegistry;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
@@ -16,7 +19,11 @@ class SharedBreakerTest {
     private Guard guard(CircuitBreakerConfig defaults) {
         return Guard.named("stock")
                 .time(time)
-                .in(GuardRegistry.sharing(CircuitBreakerRegistry.of(defaults), null, null, null))
+                .in(GuardRegistry.sharing(
+                        CircuitBreakerRegistry.of(defaults),
+                        null,
+                        TimeLimiterRegistry.of(Map.of("stock", TimeLimiterConfig.ofDefaults())),
+                        null))
                 .build();
     }
 

@@ -28,6 +28,7 @@ class ReadmeStepsIT {
             """
             package page;
             import dev.handover.spring.*;
+            import org.springframework.http.client.JdkClientHttpRequestFactory;
             import org.springframework.scheduling.annotation.*;
             import org.springframework.stereotype.Component;
             import org.springframework.web.bind.annotation.*;

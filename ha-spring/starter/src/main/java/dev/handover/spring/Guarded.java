@@ -17,7 +17,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <li>a new guard with the defaults, created at the first use.
  * </ol>
  *
- * <p>For each layer that its settings leave out, a guard uses the application's Resilience4j instance of the same name.
+ * <p>For each layer that its settings leave out, a guard uses the application's Resilience4j settings for that name.
  *
  * <pre>{@code
  * @Guarded("inventory")
@@ -29,9 +29,12 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <ul>
  * <li>A {@link java.util.concurrent.CompletionStage} or {@link java.util.concurrent.Future} is guarded until it
  * completes, and given up after the time limit. Refusals complete it exceptionally.
+ * <li>With {@code @Async}, such a method counts as failed at the time limit, and its thread is interrupted. The
+ * caller's future fails when the method returns. Retries run on the same thread.
  * <li>A method that returns a {@code Mono}, {@code Flux} or another reactive type is called, and guarded, at each
  * subscription.
- * <li>Any other method runs on the caller's thread, which is not interrupted. Refusals are thrown as
+ * <li>Any other method runs on the caller's thread, which is not interrupted, so its client needs a time-out.
+ * Refusals are thrown as
  * {@link dev.handover.guard.GuardRefusedException}.
  * </ul>
  *
@@ -39,8 +42,11 @@ import org.springframework.aot.hint.annotation.Reflective;
  * of the guard, so cached values are served while its circuit breaker is open. A transaction is inside, so each attempt
  * has its own. The application does not start if the annotation would have no effect: see {@link LeaderOnly}.
  *
- * <p>A {@code Mono} can be retried. A {@code Flux} counts as one call and is not retried, and its time limit covers the
- * whole stream. A plain {@code Future} is polled, at most every 20 ms.
+ * <p>Method security and Resilience4j's annotations also apply outside of the guard.
+ *
+ * <p>A {@code Flux} counts as one call, and is retried only before its first element. The guard's own time limit covers
+ * the whole stream, and the application's time limiter the wait for each element.
+ * A plain {@code Future} is polled, at most every 20 ms.
  *
  * <p>Properties match every spelling of the name: {@code handover.guards.stockservice} configures the guard
  * {@code Stock_Service}. {@code GuardRegistry.find} also returns guards that only properties declare.
@@ -50,7 +56,7 @@ import org.springframework.aot.hint.annotation.Reflective;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface Guarded {
-    /** Name of the guard. Optional if there is only one {@code Guard} bean. */
+    /** Name of the guard, which may have placeholders. Optional if there is only one {@code Guard} bean. */
     String value() default "";
 
     /**
@@ -61,4 +67,15 @@ public @interface Guarded {
 
     /** Whether the call is control traffic, for which the guard reserves capacity. */
     boolean control() default false;
+
+    /**
+     * Name of the bean's method that answers when the call is refused or its last attempt fails. It has the same return
+     * type. Its parameters are those of the guarded method and an exception, or only an exception. Of several, the one
+     * with the closest type of exception is called. Resilience4j's types, such as {@code CallNotPermittedException},
+     * match the guard's refusals and time-outs.
+     *
+     * <p>Errors, {@code InterruptedException} and {@link dev.handover.FencedException} get no fallback. The application
+     * does not start if no method fits. For a native image, annotate the fallback with {@link Reflective}.
+     */
+    String fallbackMethod() default "";
 }

@@ -3,16 +3,27 @@ package dev.handover.spring.internal.guards;
 import dev.handover.guard.Guard;
 import dev.handover.guard.GuardRegistry;
 import dev.handover.logging.Loggers;
+import io.github.resilience4j.bulkhead.BulkheadConfig;
 import io.github.resilience4j.bulkhead.BulkheadRegistry;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
+import io.github.resilience4j.core.ContextAwareScheduledThreadPoolExecutor;
+import io.github.resilience4j.core.ContextPropagator;
+import io.github.resilience4j.ratelimiter.RateLimiterConfig;
+import io.github.resilience4j.ratelimiter.RateLimiterRegistry;
+import io.github.resilience4j.retry.RetryConfig;
 import io.github.resilience4j.retry.RetryRegistry;
+import io.github.resilience4j.timelimiter.TimeLimiterConfig;
 import io.github.resilience4j.timelimiter.TimeLimiterRegistry;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.BeanCurrentlyInCreationException;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.core.env.Environment;
 
 /** Connects guards to the application's registries of Resilience4j, such as those of its Spring Boot starter. */
 public final class ApplicationResilience implements SmartInitializingSingleton {
@@ -26,11 +37,25 @@ public final class ApplicationResilience implements SmartInitializingSingleton {
 
     /** Returns a registry whose guards use the application's instances. */
     public GuardRegistry newRegistry() {
+        DeclaredInstances declared = new DeclaredInstances(beans, beans.getBean("environment", Environment.class));
+        List<ContextPropagator<?>> propagators = new ArrayList<>();
+        ContextAwareScheduledThreadPoolExecutor scheduler = find(ContextAwareScheduledThreadPoolExecutor.class);
+        if (scheduler != null) {
+            for (ContextPropagator<?> propagator : scheduler.getContextPropagators()) {
+                propagators.add(propagator);
+            }
+        }
         return GuardRegistry.sharing(
-                find(CircuitBreakerRegistry.class),
-                find(BulkheadRegistry.class),
-                find(TimeLimiterRegistry.class),
-                find(RetryRegistry.class));
+                declared.<CircuitBreakerConfig, CircuitBreakerRegistry>in(
+                        find(CircuitBreakerRegistry.class), "circuitbreaker", CircuitBreakerRegistry::circuitBreaker),
+                declared.<BulkheadConfig, BulkheadRegistry>in(
+                        find(BulkheadRegistry.class), "bulkhead", BulkheadRegistry::bulkhead),
+                declared.<TimeLimiterConfig, TimeLimiterRegistry>in(
+                        find(TimeLimiterRegistry.class), "timelimiter", TimeLimiterRegistry::timeLimiter),
+                declared.<RetryConfig, RetryRegistry>in(find(RetryRegistry.class), "retry", RetryRegistry::retry),
+                declared.<RateLimiterConfig, RateLimiterRegistry>in(
+                        find(RateLimiterRegistry.class), "ratelimiter", RateLimiterRegistry::rateLimiter),
+                propagators);
     }
 
     /** Returns the application's registry; null if it has none, or if that bean needs the registry of the guards. */

@@ -71,6 +71,9 @@ public final class AnnotationAdvice extends AbstractBeanFactoryAwareAdvisingPost
         Object proxy = super.postProcessAfterInitialization(bean, beanName);
         if (outside && proxy instanceof Advised advised && !advised.isFrozen()) {
             int own = advised.indexOf(Objects.requireNonNull(advisor));
+            if (behindCaches && own >= 0) {
+                own = GuardPosition.move(advised, own);
+            }
             Advisor[] chain = advised.getAdvisors();
             for (int i = own + 1; own >= 0 && i < chain.length; i++) {
                 if (staysOutside(chain[i])) { // moved in front, in their present order

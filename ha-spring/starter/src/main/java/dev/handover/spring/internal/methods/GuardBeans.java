@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
@@ -154,7 +155,8 @@ public final class GuardBeans implements SmartInitializingSingleton {
     }
 
     /** Returns the name of the guard that an annotation means, without creating it; empty if there is none. */
-    public String nameOf(String annotated) {
+    public String nameOf(String written) {
+        String annotated = resolve(written);
         Map<String, Guard> own = new TreeMap<>(beans.getBeansOfType(Guard.class));
         if (annotated.isEmpty()) {
             return own.size() == 1 ? Objects.requireNonNullElse(get("").name(), "") : ""; // null from a mock
@@ -172,7 +174,24 @@ public final class GuardBeans implements SmartInitializingSingleton {
     }
 
     Guard get(String name) {
-        return found.computeIfAbsent(name, this::find);
+        return found.computeIfAbsent(name, written -> find(resolve(written)));
+    }
+
+    String resolve(String written) {
+        return resolve(beans, written);
+    }
+
+    /** Replaces the placeholders in an attribute of {@link Guarded}. */
+    static String resolve(BeanFactory beans, String written) {
+        if (!written.contains("${") || !(beans instanceof ConfigurableBeanFactory factory)) {
+            return written;
+        }
+        String name = factory.resolveEmbeddedValue(written);
+        if (name == null || name.isBlank() || name.contains("${")) {
+            throw new IllegalArgumentException("'" + written
+                    + "' in @Guarded has no value; set that property, or give a default as in ${key:name}");
+        }
+        return name;
     }
 
     private Guard find(String name) {
@@ -186,7 +205,13 @@ public final class GuardBeans implements SmartInitializingSingleton {
             return own.values().iterator().next();
         }
         String key = configuredName(name);
-        return own(name, own).or(() -> registry.find(key)).orElseGet(() -> made(key));
+        Guard bean = own(name, own).orElse(null);
+        if (bean != null) {
+            return bean;
+        }
+        synchronized (registry) { // two spellings of one name may be called at the same time
+            return registry.find(key).orElseGet(() -> made(key));
+        }
     }
 
     private static Optional<Guard> own(String name, Map<String, Guard> own) {

@@ -1,21 +1,27 @@
 package dev.handover.spring.internal.methods;
 
 import dev.handover.guard.Guard;
+import dev.handover.guard.GuardAdapters;
 import dev.handover.spring.Guarded;
 import java.lang.reflect.Method;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.MethodClassKey;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /** Runs a {@link Guarded} method through its guard. */
 public final class GuardedInterceptor implements MethodInterceptor {
     private final Supplier<GuardBeans> guards;
+    private final Map<MethodClassKey, FallbackMethods> fallbacks = new ConcurrentHashMap<>();
 
     public GuardedInterceptor(Supplier<GuardBeans> guards) {
         this.guards = guards;
@@ -31,27 +37,63 @@ public final class GuardedInterceptor implements MethodInterceptor {
         Guard named = guards.get().get(rule.value());
         Guard repeated = rule.idempotent() ? named.idempotent() : named;
         Guard guard = rule.control() ? repeated.control() : repeated;
+        FallbackMethods fallback = fallbacks(rule, method, invocation);
         return switch (ReturnKind.of(method)) {
-            case PUBLISHER ->
-                ReactiveMethods.guarded(
-                        method, guard, () -> Invocations.copy(invocation).proceed());
-            case STAGE, FUTURE -> guard.stage(() -> stage(invocation));
-            case NOW ->
-                guard.<@Nullable Object>call(() -> {
-                    try {
-                        return Invocations.copy(invocation).proceed();
-                    } catch (Exception | Error e) {
-                        throw e;
-                    } catch (Throwable e) {
-                        throw new IllegalStateException(method + " threw what is neither Exception nor Error", e);
-                    }
-                });
+            case PUBLISHER -> GuardedPublishers.of(method, guard, invocation, fallback);
+            case STAGE, FUTURE -> later(method, guard, invocation, fallback);
+            case NOW -> now(method, guard, invocation, fallback);
         };
     }
 
-    private static CompletionStage<@Nullable Object> stage(MethodInvocation invocation) {
+    private @Nullable FallbackMethods fallbacks(Guarded rule, Method method, MethodInvocation invocation) {
+        if (rule.fallbackMethod().isEmpty()) {
+            return null;
+        }
+        Object target = invocation.getThis();
+        Class<?> type = target == null ? method.getDeclaringClass() : target.getClass();
+        return fallbacks.computeIfAbsent(
+                new MethodClassKey(method, type),
+                key -> new FallbackMethods(type, method, guards.get().resolve(rule.fallbackMethod())));
+    }
+
+    private static @Nullable Object now(
+            Method method, Guard guard, MethodInvocation invocation, @Nullable FallbackMethods fallback)
+            throws Throwable {
         try {
-            Object later = Objects.requireNonNull(Invocations.copy(invocation).proceed(), "no stage");
+            return guard.<@Nullable Object>call(() -> {
+                try {
+                    return Invocations.copy(invocation).proceed();
+                } catch (Exception | Error e) {
+                    throw e;
+                } catch (Throwable e) {
+                    throw new IllegalStateException(method + " threw what is neither Exception nor Error", e);
+                }
+            });
+        } catch (Exception e) {
+            if (fallback == null) {
+                throw e;
+            }
+            return fallback.call(guard, invocation, e);
+        }
+    }
+
+    private static Object later(
+            Method method, Guard guard, MethodInvocation invocation, @Nullable FallbackMethods fallback)
+            throws InterruptedException {
+        Supplier<CompletionStage<@Nullable Object>> attempt =
+                () -> stage(() -> Invocations.copy(invocation).proceed());
+        CompletableFuture<@Nullable Object> result = AsyncThread.runs(invocation, method)
+                ? AsyncThread.call(guard, attempt)
+                : guard.<@Nullable Object>stage(attempt);
+        return fallback == null
+                ? result
+                : GuardAdapters.<@Nullable Object>recover(
+                        guard, result, failure -> stage(() -> fallback.call(guard, invocation, failure)));
+    }
+
+    private static CompletionStage<@Nullable Object> stage(ReactiveMethods.Call call) {
+        try {
+            Object later = Objects.requireNonNull(call.proceed(), "no stage");
             @SuppressWarnings("unchecked")
             CompletionStage<@Nullable Object> stage = later instanceof Future<?> future
                     ? Futures.completable(future)

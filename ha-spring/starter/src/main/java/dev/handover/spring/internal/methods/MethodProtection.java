@@ -97,6 +97,9 @@ public final class MethodProtection
             checkSchedule(method);
             if (beans.containsLocalBean(method.kind().advice)) {
                 checkInterception(method, bean, type, proxy);
+                if (method.kind() == Protection.GUARDED) {
+                    FallbackMethods.check(method, bean, type, beans);
+                }
                 advised = true;
             } else {
                 targets().missingAdvice(method, bean);
@@ -219,7 +222,7 @@ public final class MethodProtection
         for (Protection.On method : found) {
             targets().check(method, name);
             if (method.kind() == Protection.GUARDED) {
-                guards.add(method.name());
+                guards.add(GuardBeans.resolve(beans, method.name()));
             }
         }
     }

@@ -1,15 +1,11 @@
 package dev.handover.spring.internal.methods;
 
 import dev.handover.Registration;
-import dev.handover.guard.Guard;
-import dev.handover.guard.GuardTimeoutException;
 import dev.handover.jobs.internal.Job;
 import dev.handover.leadership.Leadership;
 import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -82,54 +78,13 @@ final class ReactiveMethods {
         });
     }
 
-    /**
-     * Passes each subscription through the guard. A subscription to a single result is retried as the guard is
-     * configured. A subscription to a stream is one call that lasts as long as the stream, and is not retried.
-     */
-    static Object guarded(Method method, Guard guard, Call call) {
-        Flux<Object> work = adapter(method).isMultiValue()
-                ? Flux.defer(() -> stream(method, guard.withoutRetries(), call))
-                : Flux.deferContextual(context -> Mono.fromFuture(() -> guard.stage(() -> publisher(method, call)
-                        .singleOrEmpty()
-                        .contextWrite(context)
-                        .toFuture())));
-        return returned(method, work);
-    }
-
-    private static Flux<Object> stream(Method method, Guard guard, Call call) {
-        CompletableFuture<Object> end = new CompletableFuture<>();
-        AtomicBoolean ended = new AtomicBoolean();
-        CompletableFuture<Object> permit = guard.stage(() -> end);
-        if (permit.isCompletedExceptionally()) {
-            return Flux.from(Mono.fromFuture(permit));
-        }
-        Flux<Object> work = publisher(method, call)
-                .doOnComplete(() -> {
-                    ended.set(true);
-                    end.complete(ended);
-                })
-                .doOnError(failure -> {
-                    ended.set(true);
-                    end.completeExceptionally(failure);
-                })
-                .doOnCancel(() -> permit.cancel(true));
-        return unless(work, failed -> {
-            permit.whenComplete((done, failure) -> {
-                if (failure instanceof GuardTimeoutException && !ended.get()) {
-                    failed.accept(failure);
-                }
-            });
-            return () -> {};
-        });
-    }
-
     /** Makes the call at each subscription. */
     static Object called(Method method, Call call) {
         return returned(method, publisher(method, call));
     }
 
     /** Returns a publisher that calls the method at each subscription. If the method throws, the publisher fails. */
-    private static Flux<Object> publisher(Method method, Call call) {
+    static Flux<Object> publisher(Method method, Call call) {
         return Flux.defer(() -> {
             try {
                 return adapter(method).toPublisher(call.proceed());
@@ -139,12 +94,12 @@ final class ReactiveMethods {
         });
     }
 
-    private static Object returned(Method method, Flux<Object> work) {
+    static Object returned(Method method, Flux<Object> work) {
         ReactiveAdapter adapter = adapter(method);
         return adapter.fromPublisher(adapter.isMultiValue() ? work : work.singleOrEmpty());
     }
 
-    private static ReactiveAdapter adapter(Method method) {
+    static ReactiveAdapter adapter(Method method) {
         return Objects.requireNonNull(ReturnKind.adapter(method.getReturnType()));
     }
 }

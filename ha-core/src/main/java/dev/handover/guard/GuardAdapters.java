@@ -1,0 +1,41 @@
+package dev.handover.guard;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the adapter of a framework needs from a guard beyond its public methods.
+ *
+ * <p>Internal: no release promises this class.
+ *
+ * @hidden
+ */
+public final class GuardAdapters {
+    private GuardAdapters() {}
+
+    /** Makes a reactive call. The observer gets its result before the first attempt begins, which may block. */
+    public static void subscribe(
+            Guard guard, Supplier<ReactiveAttempt> attempts, Consumer<CompletableFuture<@Nullable Object>> observer) {
+        guard.<@Nullable Object>asyncCall(attempts).start(observer);
+    }
+
+    /** Returns Resilience4j's exception for a refusal or time-out of this guard, and other failures unchanged. */
+    public static Throwable conventional(Guard guard, Throwable failure) {
+        return guard.layers().conventional(failure);
+    }
+
+    /** Returns whether a fallback may hide this failure. */
+    public static boolean allowsFallback(Throwable failure) {
+        return Fallbacks.cover(failure);
+    }
+
+    /** Adds a fallback, which runs with this thread's context, to the result of a guarded call. */
+    public static <T extends @Nullable Object> CompletableFuture<T> recover(
+            Guard guard, CompletableFuture<T> call, Function<Exception, CompletionStage<T>> fallback) {
+        return Fallbacks.recover(guard.layers().shared, call, fallback);
+    }
+}

@@ -1,0 +1,107 @@
+package dev.handover.spring.internal.methods;
+
+import dev.handover.guard.Guard;
+import dev.handover.guard.GuardAdapters;
+import dev.handover.spring.Guarded;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** The fallbacks of one guarded method, by the exception that each handles. Follows Resilience4j's convention. */
+final class FallbackMethods {
+    private final Map<Class<?>, Method> byException = new HashMap<>();
+
+    /** @throws IllegalArgumentException if no method fits, or two handle the same exception */
+    FallbackMethods(Class<?> type, Method guarded, String name) {
+        for (Method method : ReflectionUtils.getAllDeclaredMethods(ClassUtils.getUserClass(type))) {
+            if (method.getName().equals(name) && !method.equals(guarded) && fits(method, guarded)) {
+                Class<?> handled = method.getParameterTypes()[method.getParameterCount() - 1];
+                Method other = byException.putIfAbsent(handled, method);
+                if (other != null && other.getParameterCount() != method.getParameterCount()) {
+                    throw new IllegalArgumentException(
+                            "two fallback methods '" + name + "' handle " + handled.getSimpleName());
+                }
+            }
+        }
+        if (byException.isEmpty()) {
+            throw new IllegalArgumentException("there is no fallback method '" + name + "' with a matching signature");
+        }
+    }
+
+    private static boolean fits(Method fallback, Method guarded) {
+        Class<?>[] parameters = fallback.getParameterTypes();
+        int last = parameters.length - 1;
+        return last >= 0
+                && Throwable.class.isAssignableFrom(parameters[last])
+                && guarded.getReturnType().isAssignableFrom(fallback.getReturnType())
+                && (last == 0 || Arrays.equals(Arrays.copyOf(parameters, last), guarded.getParameterTypes()));
+    }
+
+    /** Refuses the start if the fallback that the annotation names cannot be called. */
+    static void check(Protection.On on, String bean, Class<?> type, BeanFactory beans) {
+        Guarded rule = AnnotatedElementUtils.findMergedAnnotation(on.method(), Guarded.class);
+        if (rule == null || rule.fallbackMethod().isEmpty()) {
+            return;
+        }
+        String name = GuardBeans.resolve(beans, rule.fallbackMethod());
+        try {
+            new FallbackMethods(type, on.method(), name);
+        } catch (IllegalArgumentException e) {
+            String parameters = Stream.of(on.method().getParameterTypes())
+                    .map(each -> each.getSimpleName() + ", ")
+                    .collect(Collectors.joining());
+            throw UnprotectedMethods.refusal(
+                    on,
+                    bean,
+                    String.valueOf(e.getMessage()),
+                    "Declare one for each type of exception in the same class, such as "
+                            + on.method().getReturnType().getSimpleName() + " " + name + "(" + parameters
+                            + "Exception).");
+        }
+    }
+
+    /** Calls the fallback for the closest type of exception, or throws the failure if there is none. */
+    @Nullable
+    Object call(Guard guard, MethodInvocation invocation, Throwable failure) throws Throwable {
+        if (!GuardAdapters.allowsFallback(failure)) {
+            throw failure;
+        }
+        Throwable conventional = GuardAdapters.conventional(guard, failure);
+        Throwable given =
+                !byException.containsKey(failure.getClass()) && byException.containsKey(conventional.getClass())
+                        ? conventional
+                        : failure;
+        for (Class<?> type = given.getClass(); type != null; type = type.getSuperclass()) {
+            Method fallback = byException.get(type);
+            if (fallback != null) {
+                @Nullable
+                Object[] arguments =
+                        Arrays.copyOf(invocation.getArguments(), fallback.getParameterCount(), Object[].class);
+                arguments[arguments.length - 1] = given;
+                return AopUtils.invokeJoinpointUsingReflection(receiver(fallback, invocation), fallback, arguments);
+            }
+        }
+        throw failure;
+    }
+
+    /** Returns the proxy if it intercepts the fallback, so that the fallback's own annotations apply. */
+    private static @Nullable Object receiver(Method fallback, MethodInvocation invocation) {
+        return (fallback.getModifiers() & (Modifier.PRIVATE | Modifier.FINAL)) == 0
+                        && invocation instanceof ProxyMethodInvocation call
+                        && fallback.getDeclaringClass().isInstance(call.getProxy())
+                ? call.getProxy()
+                : invocation.getThis();
+    }
+}
