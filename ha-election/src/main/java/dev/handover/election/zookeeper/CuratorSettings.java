@@ -1,15 +1,16 @@
 package dev.handover.election.zookeeper;
 
+import dev.handover.logging.Loggers;
 import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
 import java.util.List;
-import java.util.Objects;
 import org.apache.curator.framework.AuthInfo;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.api.ACLProvider;
-import org.apache.curator.framework.imps.CuratorFrameworkBase;
 import org.apache.curator.framework.imps.CuratorFrameworkState;
 import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.proto.CreateRequest;
+import org.slf4j.Logger;
 
 /**
  * Reads the settings of an application's Curator client. Handover opens a session of its own with them, because it
@@ -20,7 +21,21 @@ import org.apache.zookeeper.client.ZKClientConfig;
  * @hidden
  */
 public final class CuratorSettings {
+    private static final Logger LOG = Loggers.of(CuratorSettings.class);
+
     private CuratorSettings() {}
+
+    /** Warns if the client has a namespace, which does not separate stores with the default cluster. */
+    public static void warnOfNamespace(CuratorFramework client) {
+        if (!client.getNamespace().isEmpty()) {
+            LOG.warn(
+                    "The namespace '{}' of the Curator client does not apply to Handover. All applications that use"
+                            + " /handover in this ZooKeeper form one cluster, and only one of them runs a job of a"
+                            + " given name. Give each application its own handover.cluster, in plain Java"
+                            + " cluster(String). The one that keeps the stored state sets it to 'handover'",
+                    client.getNamespace());
+        }
+    }
 
     /**
      * Returns the client's servers and chroot.
@@ -50,22 +65,17 @@ public final class CuratorSettings {
     }
 
     /**
-     * Returns the client's credentials, and the access list that it would give this znode. Curator has no accessors for
-     * them.
+     * Returns the client's credentials, and the access list that it would give this znode.
      *
      * @throws IllegalArgumentException if they cannot be read from this implementation
      */
     public static ZooKeeperAccess access(CuratorFramework client, String path) {
         try {
-            Object root = client instanceof CuratorFrameworkBase view ? view.client() : client;
-            List<AuthInfo> credentials = ((List<?>) field(root, "authInfos"))
-                    .stream().map(AuthInfo.class::cast).toList();
-            ACLProvider lists = (ACLProvider) field(root, "aclProvider");
-            return new ZooKeeperAccess(
-                    credentials, Objects.requireNonNullElseGet(lists.getAclForPath(path), lists::getDefaultAcl));
-        } catch (ReflectiveOperationException | InaccessibleObjectException | LinkageError e) {
+            return new ZooKeeperAccess(credentials(client), accessList(client, path));
+        } catch (ReflectiveOperationException | InaccessibleObjectException e) {
             throw new IllegalArgumentException(
-                    "the credentials of the Curator client cannot be read from "
+                    "Handover knows the clients of CuratorFrameworkFactory in Curator 5.7 to 5.9, and cannot copy the"
+                            + " settings of "
                             + client.getClass().getName()
                             + "; set access(ZooKeeperAccess), in Spring handover.zookeeper.connect-string and the"
                             + " credentials beside it",
@@ -73,8 +83,40 @@ public final class CuratorSettings {
         }
     }
 
-    private static Object field(Object client, String name) throws ReflectiveOperationException {
-        Field field = client.getClass().getDeclaredField(name);
+    /** Reads the list from a request that is never sent. */
+    private static List<ACL> accessList(CuratorFramework client, String path) {
+        try {
+            return ((CreateRequest) client.usingNamespace(null)
+                            .transactionOp()
+                            .create()
+                            .forPath(path)
+                            .get()
+                            .toRequestRecord())
+                    .getAcl();
+        } catch (Exception e) {
+            throw new IllegalArgumentException(
+                    "the Curator client has no access list for " + path + "; check the path and its ACLProvider: " + e,
+                    e);
+        }
+    }
+
+    /** Neither Curator nor ZooKeeper has an accessor for credentials. A view with a namespace refers to its client. */
+    private static List<AuthInfo> credentials(Object client) throws ReflectiveOperationException {
+        for (Class<?> type = client.getClass(); type != null; type = type.getSuperclass()) {
+            for (Field field : type.getDeclaredFields()) {
+                if (field.getName().equals("authInfos")) {
+                    return ((List<?>) read(field, client))
+                            .stream().map(AuthInfo.class::cast).toList();
+                }
+                if (field.getName().equals("client") && CuratorFramework.class.isAssignableFrom(field.getType())) {
+                    return credentials(read(field, client));
+                }
+            }
+        }
+        throw new NoSuchFieldException("authInfos");
+    }
+
+    private static Object read(Field field, Object client) throws IllegalAccessException {
         field.setAccessible(true);
         return field.get(client);
     }

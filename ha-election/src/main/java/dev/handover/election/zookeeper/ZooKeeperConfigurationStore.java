@@ -373,6 +373,7 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
         private static final Duration LONGEST = Duration.ofHours(1);
 
         private final String connectString;
+        private boolean namesCluster;
         private String cluster = "handover";
         private Duration sessionTimeout = Duration.ofSeconds(10);
         private Duration operationTimeout = Duration.ofSeconds(5);
@@ -393,6 +394,7 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
          */
         public Builder cluster(String newCluster) {
             cluster = newCluster;
+            namesCluster = true;
             return this;
         }
 
@@ -455,6 +457,9 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
             check("watch refresh interval", watchRefreshInterval);
             String servers = ConnectStrings.check(
                     client == null ? connectString : CuratorSettings.connectString(client, tls != null));
+            if (client != null && !namesCluster) {
+                CuratorSettings.warnOfNamespace(client);
+            }
             ZooKeeperAccess chosen = access;
             if (chosen == null) {
                 chosen = client == null ? ZooKeeperAccess.OPEN : CuratorSettings.access(client, "/" + cluster);

@@ -6,6 +6,9 @@ import static dev.handover.election.zookeeper.Samples.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.Tier;
@@ -33,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Credentials and access lists, on a real server. */
 @Timeout(60)
@@ -135,6 +139,28 @@ class ZooKeeperAccessTest {
             assertThatThrownBy(ZooKeeperConfigurationStore.builder(client)::build)
                     .hasMessageContaining("set tls(");
         }
+    }
+
+    @Test
+    void shouldWarnOfANamespaceUnlessTheClusterIsNamed() {
+        Logger logger = (Logger) LoggerFactory.getLogger(CuratorSettings.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try (CuratorFramework client = curator().build()) {
+            client.start();
+            ZooKeeperConfigurationStore.builder(client).build().close();
+            ZooKeeperConfigurationStore.builder(client.usingNamespace("shop"))
+                    .cluster("handover")
+                    .build()
+                    .close();
+            ZooKeeperConfigurationStore.builder(client.usingNamespace("billing"))
+                    .build()
+                    .close();
+        } finally {
+            logger.detachAppender(log);
+        }
+        assertThat(log.list).singleElement().asString().contains("'billing'", "handover.cluster");
     }
 
     private static CuratorFrameworkFactory.Builder curator() {

@@ -77,7 +77,7 @@ final class ZooKeeperBeans {
                     new ZooKeeperSource(properties.zookeeper(), connectString(details, embedded, local), clients);
             ZooKeeperConfigurationStore.Builder builder = ZooKeeperConfigurationStore.builder(source.connectString());
             HandoverProperties.Zookeeper zookeeper = properties.zookeeper();
-            Optional.ofNullable(properties.cluster()).ifPresent(builder::cluster);
+            Optional.ofNullable(properties.cluster()).ifPresentOrElse(builder::cluster, source::warnOfNamespace);
             Optional.ofNullable(zookeeper.sessionTimeout()).ifPresent(builder::sessionTimeout);
             builder.access(source.access("/" + Objects.requireNonNullElse(properties.cluster(), "handover")));
             if (zookeeper.ssl().bundle() != null) {

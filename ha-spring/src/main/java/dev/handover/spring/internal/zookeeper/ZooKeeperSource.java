@@ -44,6 +44,12 @@ final class ZooKeeperSource {
                 () -> CuratorSettings.connectString(only, properties.ssl().bundle() != null));
     }
 
+    void warnOfNamespace() {
+        if (client != null) {
+            CuratorSettings.warnOfNamespace(client);
+        }
+    }
+
     String connectString() {
         return connectString;
     }
