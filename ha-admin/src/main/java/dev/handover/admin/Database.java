@@ -276,6 +276,7 @@ final class Database {
 
     private static String unreadable(String table, SQLException failure) {
         return "the table " + table + " cannot be read: " + SqlErrors.text(failure) + ". Use the database, schema and"
-                + " user of the application in " + OPTION + " and " + USERNAME;
+                + " user of the application in " + OPTION + " and " + USERNAME
+                + ". The first instance creates the table";
     }
 }

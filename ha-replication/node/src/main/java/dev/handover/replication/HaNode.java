@@ -97,7 +97,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
     static {
         NodeVetoes.install(node -> node.runtime.vetoes());
         NodeEnvironments.install(node -> node.runtime.environment());
-        NodeColours.install(node -> node.colours);
+        NodeColours.install(node -> node.colours, node -> node.runtime.connected());
     }
 
     private final NodeRuntime runtime;

@@ -21,6 +21,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -78,6 +79,25 @@ class ReleaseYearTest {
                 events.get(week % events.size()).run();
                 settle();
             }
+        }
+    }
+
+    @Test
+    void shouldNotLetAKilledInstanceCloseTheWayBack() {
+        try (ColouredFleet started = new ColouredFleet(Store.DISPOSABLE, 1)) {
+            fleet = started;
+            random = fleet.simulator.newRandom();
+            size = 1;
+            fleet.start(wanted, size);
+            settle();
+            release(Defect.NONE);
+            Build previous = idle;
+            deploy(Defect.NONE);
+            fleet.stop(idle.colour(), true);
+            fleet.start(previous, size);
+            pass(3);
+
+            assertThat(at(previous).status().wayBack().obstacle()).isEmpty();
         }
     }
 

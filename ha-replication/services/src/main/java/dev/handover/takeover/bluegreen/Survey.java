@@ -8,6 +8,7 @@ import dev.handover.coordination.Member;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.internal.NodeColours;
 import dev.handover.replication.internal.settings.ReplicaLimits;
 import dev.handover.takeover.bluegreen.Evidence.GroupView;
 import dev.handover.takeover.bluegreen.Evidence.OtherGroup;
@@ -30,6 +31,9 @@ final class Survey {
 
     private final Instance instance;
     private final ReportBoard board;
+    /** Nodes that were seen to run. One that was killed before this one started stays registered for some time. */
+    private final Set<NodeId> met = new HashSet<>();
+
     private long lastNanos;
     private long informedNanos;
 
@@ -52,6 +56,8 @@ final class Survey {
         watched.add(node.id());
         SortedMap<NodeId, InstanceReport> unfit = board.reports();
         unfit.values().removeIf(report -> report.unfit().isEmpty());
+        met.add(node.id());
+        met.addAll(NodeColours.connected(node));
         Set<GroupId> named = new HashSet<>(instance.groups());
         List<GroupView> groups = new ArrayList<>();
         List<OtherGroup> others = new ArrayList<>();
@@ -62,6 +68,10 @@ final class Survey {
                 continue;
             }
             SortedSet<NodeId> inSync = ReplicaLimits.serving(node.members(), log, status);
+            configuration.inSync().forEach(replica -> met.add(replica.node()));
+            if (open == null) { // in a switch, a connection that is still being made must not look like a loss
+                inSync.retainAll(met);
+            }
             watched.addAll(inSync);
             inSync.removeAll(unfit.keySet());
             GroupView view = new GroupView(
@@ -77,6 +87,7 @@ final class Survey {
                 others.add(new OtherGroup(view, joined(log.group(), inSync)));
             }
         }
+        met.retainAll(watched);
         board.watch(watched);
         return new Evidence(
                 node.id(),
@@ -89,11 +100,14 @@ final class Survey {
                 node.continuity().automaticActionsStopped().orElse(""),
                 others,
                 board.ages(),
-                open == null
-                        ? List.of()
-                        : node.voterStatus()
-                                .map(status -> List.copyOf(status.voters()))
-                                .orElse(List.of()));
+                open == null ? List.of() : voters());
+    }
+
+    private List<NodeId> voters() {
+        return instance.node()
+                .voterStatus()
+                .map(status -> List.copyOf(status.voters()))
+                .orElse(List.of());
     }
 
     private Set<NodeId> joined(GroupId group, Set<NodeId> inSync) {

@@ -54,17 +54,18 @@ class BlueGreenLoadTest {
         service.awaitLedBy("green");
         long switched = clients.longestNanos.getAndSet(0);
 
-        // and back by a roll-back: the new one is found worse
+        // back by an order, and from the next trial by a roll-back
+        assertThat(result(service.switchTo("g1", plan("blue"))).live()).isEqualTo("blue");
         One blue = service.instances.get("b1");
         CompletableFuture<SwitchResult> back =
-                service.switchTo("g1", plan("blue").withApprovalBefore(Duration.ofSeconds(20), COMMIT));
-        Await.until("blue bakes", () -> blue.blueGreen.status().step() == BAKE);
+                service.switchTo("g1", plan("green").withApprovalBefore(Duration.ofSeconds(20), COMMIT));
+        Await.until("green bakes", () -> blue.blueGreen.status().step() == BAKE);
         blue.blueGreen.abort("enough seen").get(20, TimeUnit.SECONDS);
         SwitchResult rolledBack = result(back);
         assertThat(rolledBack.outcome()).isEqualTo(ROLLED_BACK);
-        assertThat(rolledBack.live()).isEqualTo("green");
-        assertThat(rolledBack.generation()).isEqualTo(4);
-        service.awaitLedBy("green");
+        assertThat(rolledBack.live()).isEqualTo("blue");
+        assertThat(rolledBack.generation()).isEqualTo(5);
+        service.awaitLedBy("blue");
         long before = clients.served.get();
         Await.until("it goes on", () -> clients.served.get() > before + 200);
         clients.stop();
@@ -82,6 +83,9 @@ class BlueGreenLoadTest {
                         BAKE,
                         COMMIT,
                         DRAIN,
+                        COMMITTED,
+                        SWITCH,
+                        COMMIT,
                         COMMITTED,
                         PREPARE,
                         WARM,
