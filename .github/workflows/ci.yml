@@ -21,7 +21,7 @@ jobs:
         env:
           CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
         run: |
-          stages="long newer-jdk matrix mutations adoption"
+          stages="long newer-jdk oldest-libraries matrix mutations adoption"
           [ "$GITHUB_EVENT_NAME" = schedule ] || stages=$(.ci/run --list)
           echo "stages=[\"${stages// /\",\"}\"]" >> "$GITHUB_OUTPUT"
   stage:

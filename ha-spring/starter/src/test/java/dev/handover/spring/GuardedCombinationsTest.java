@@ -30,6 +30,9 @@ import org.junit.jupiter.api.Timeout;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.EnableAspectJAutoProxy;
 import org.springframework.context.annotation.Import;
@@ -131,6 +134,19 @@ class GuardedCombinationsTest {
         public void call() {}
     }
 
+    @EnableCaching
+    @EnableMethodSecurity
+    static class Caching {}
+
+    static class Salaries {
+        @PreAuthorize("hasAuthority('staff')")
+        @Cacheable("salaries")
+        @Guarded("stock")
+        public String all() {
+            return "secret";
+        }
+    }
+
     @EnableAsync(proxyTargetClass = true)
     static class Asynchronous {}
 
@@ -198,6 +214,25 @@ class GuardedCombinationsTest {
             guard(context).circuitBreaker().orElseThrow().transitionToForcedOpenState();
             assertThat(stock.stacked()).isEqualTo("fallback");
         });
+    }
+
+    @Test
+    void shouldCheckAccessBeforeTheCacheAnswers() {
+        empty.withUserConfiguration(Caching.class)
+                .withBean(Salaries.class)
+                .withBean(ConcurrentMapCacheManager.class, () -> new ConcurrentMapCacheManager())
+                .run(context -> {
+                    Salaries salaries = context.getBean(Salaries.class);
+                    SecurityContextHolder.getContext()
+                            .setAuthentication(new TestingAuthenticationToken("clerk", "", "staff"));
+                    assertThat(salaries.all()).isEqualTo("secret");
+                    guard(context).circuitBreaker().orElseThrow().transitionToForcedOpenState();
+                    assertThat(salaries.all()).as("from the cache").isEqualTo("secret");
+
+                    SecurityContextHolder.getContext().setAuthentication(new TestingAuthenticationToken("guest", ""));
+
+                    assertThatThrownBy(salaries::all).isInstanceOf(AccessDeniedException.class);
+                });
     }
 
     @Test
