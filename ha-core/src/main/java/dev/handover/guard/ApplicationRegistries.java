@@ -79,10 +79,10 @@ final class ApplicationRegistries {
         return instance(retries, retries::retry, ChangedDefaults::ofRetry, name, "retry", isSet);
     }
 
+    /** Defaults alone add no rate limiter, because they would throttle every guard of the application. */
     @Nullable
     RateLimiter rateLimiter(String name, boolean isSet) {
-        return instance(
-                rateLimiters, rateLimiters::rateLimiter, ChangedDefaults::ofRateLimiter, name, "rate limiter", isSet);
+        return instance(rateLimiters, rateLimiters::rateLimiter, defaults -> false, name, "rate limiter", isSet);
     }
 
     /**
@@ -112,7 +112,11 @@ final class ApplicationRegistries {
             return null;
         }
         if (found != null) {
-            LOG.info("guard '{}' uses the application's {} with this name", name, layer);
+            LOG.info(
+                    "guard '{}' uses the application's {}{}",
+                    name,
+                    layer,
+                    found instanceof Retry ? ", which repeats a failed call only if it is idempotent" : "");
         }
         return found;
     }

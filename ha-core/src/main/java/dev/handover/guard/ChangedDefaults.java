@@ -4,7 +4,6 @@ import dev.handover.logging.Loggers;
 import io.github.resilience4j.bulkhead.BulkheadConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.core.functions.Either;
-import io.github.resilience4j.ratelimiter.RateLimiterConfig;
 import io.github.resilience4j.retry.RetryConfig;
 import io.github.resilience4j.timelimiter.TimeLimiterConfig;
 import java.util.List;
@@ -53,14 +52,6 @@ final class ChangedDefaults {
                 defaults,
                 TimeLimiterConfig.ofDefaults(),
                 config -> List.of(config.getTimeoutDuration(), config.shouldCancelRunningFuture()));
-    }
-
-    static boolean ofRateLimiter(RateLimiterConfig defaults) {
-        return differ(
-                defaults,
-                RateLimiterConfig.ofDefaults(),
-                config -> List.of(
-                        config.getLimitForPeriod(), config.getLimitRefreshPeriod(), config.getTimeoutDuration()));
     }
 
     static boolean ofRetry(RetryConfig defaults) {

@@ -90,6 +90,7 @@ class ApplicationLayersTest {
                 .limitRefreshPeriod(Duration.ofHours(2))
                 .timeoutDuration(Duration.ofHours(5))
                 .build());
+        rates.rateLimiter("stock");
         Guard guard = stock(GuardRegistry.sharing(null, null, null, null, rates, List.of()))
                 .build();
         guard.run(() -> {});

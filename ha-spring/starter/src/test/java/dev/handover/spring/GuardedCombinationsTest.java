@@ -14,15 +14,19 @@ import io.github.resilience4j.circuitbreaker.CallNotPermittedException;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.github.resilience4j.circuitbreaker.annotation.CircuitBreaker;
+import io.github.resilience4j.ratelimiter.RateLimiterConfig;
+import io.github.resilience4j.ratelimiter.RateLimiterRegistry;
 import io.github.resilience4j.spring6.circuitbreaker.configure.CircuitBreakerAspect;
 import io.github.resilience4j.spring6.circuitbreaker.configure.CircuitBreakerConfigurationProperties;
 import java.io.EOFException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -233,6 +237,20 @@ class GuardedCombinationsTest {
 
                     assertThatThrownBy(salaries::all).isInstanceOf(AccessDeniedException.class);
                 });
+    }
+
+    @Test
+    void shouldNotThrottleAGuardThatNoRateLimiterNames() {
+        RateLimiterConfig one = RateLimiterConfig.custom()
+                .limitForPeriod(1)
+                .limitRefreshPeriod(Duration.ofHours(1))
+                .timeoutDuration(Duration.ZERO)
+                .build();
+        runner.withBean(RateLimiterRegistry.class, () -> RateLimiterRegistry.of(one))
+                .withPropertyValues("resilience4j.ratelimiter.configs.default.limit-for-period=1")
+                .run(context -> assertThat(Stream.generate(context.getBean(Stock.class)::stacked)
+                                .limit(3))
+                        .containsOnly("tea"));
     }
 
     @Test

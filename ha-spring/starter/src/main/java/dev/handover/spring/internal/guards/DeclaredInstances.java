@@ -83,9 +83,10 @@ final class DeclaredInstances {
             return null;
         }
         Map<String, String> configurations = new TreeMap<>();
-        if (Binder.get(environment)
-                .bind("resilience4j." + layer + ".configs.default", Bindable.mapOf(String.class, Object.class))
-                .isBound()) {
+        if (!(registry instanceof RateLimiterRegistry)
+                && Binder.get(environment)
+                        .bind("resilience4j." + layer + ".configs.default", Bindable.mapOf(String.class, Object.class))
+                        .isBound()) {
             guards.forEach(name -> configurations.put(name, name));
         }
         for (MergedAnnotation<?> annotation : annotations) {

@@ -133,7 +133,8 @@ public final class GuardBeans implements SmartInitializingSingleton {
                         name);
             } else {
                 LOG.info(
-                        "@Guarded(\"{}\") has the defaults. Guards with a bean or settings of their own: {}",
+                        "@Guarded(\"{}\") has the defaults, except for your Resilience4j settings. Guards with a"
+                                + " bean or settings of their own: {}",
                         name,
                         declared);
             }
