@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** Counts the outcomes of a bounded number of signals. Counting a known signal takes no lock. Any thread. */
 final class SignalCounters {
@@ -68,17 +69,23 @@ final class SignalCounters {
             }
         }
 
-        Baseline baseline(long now) {
+        /** @param active the parts of the minute in which any request was served */
+        Baseline baseline(long now, int active) {
             Outcomes minute = Outcomes.NONE;
             Outcomes latest = Outcomes.NONE;
             int activity = 0;
             long[] refusals = new long[6];
+            long[] successes = new long[6];
+            long[] redirects = new long[6];
             for (Period period : periods) {
                 long age = Math.max(0, now - period.endNanos);
                 if (age < MINUTE) {
                     minute = minute.plus(period.outcomes);
-                    refusals[(int) (6 * age / MINUTE)] += period.outcomes.refused();
-                    activity |= period.outcomes.served() == 0 ? 0 : 1 << (int) (6 * age / MINUTE);
+                    int part = (int) (6 * age / MINUTE);
+                    refusals[part] += period.outcomes.refused();
+                    successes[part] += period.outcomes.succeeded();
+                    redirects[part] += period.outcomes.redirected();
+                    activity |= period.outcomes.served() == 0 ? 0 : 1 << part;
                 }
                 if (latest.served() > 0 || latest.failed() < BROKEN) {
                     latest = latest.plus(period.outcomes);
@@ -87,8 +94,23 @@ final class SignalCounters {
             Arrays.sort(refusals); // a crawler's burst must not excuse the refusals of the new version
             long usual = Math.min(minute.refused(), 6 * (refusals[2] + 1));
             return new Baseline(
-                    new Outcomes(minute.succeeded(), minute.redirected(), usual, minute.failed()), latest, activity);
+                    new Outcomes(
+                            withoutBurst(successes, active), withoutBurst(redirects, active), usual, minute.failed()),
+                    latest,
+                    activity);
         }
+    }
+
+    /** Returns the sum of the parts of a minute. The new version is not expected to get a burst again. */
+    private static long withoutBurst(long[] parts, int active) {
+        long[] used = IntStream.range(0, parts.length)
+                .filter(part -> (active & (1 << part)) != 0)
+                .mapToLong(part -> parts[part])
+                .sorted()
+                .toArray();
+        long sum = Arrays.stream(parts).sum();
+        boolean hasBurst = used.length >= 4 && sum > 1.5 * used[(used.length - 1) / 2] * used.length;
+        return hasBurst ? used[1] * used.length : sum;
     }
 
     void count(String signal, Outcomes.Kind kind) {
@@ -141,10 +163,16 @@ final class SignalCounters {
 
     synchronized Signals baseline(long now, long age, List<TrafficSample> early) {
         Map<String, Baseline> before = new TreeMap<>();
-        long span = 0;
+        int active = 0;
         for (Map.Entry<String, Counter> signal : counters.entrySet()) {
             signal.getValue().close(now);
-            before.put(signal.getKey(), signal.getValue().baseline(now));
+            if (!Signals.isJob(signal.getKey()) && !Signals.isListener(signal.getKey())) {
+                active |= signal.getValue().baseline(now, 0).activity();
+            }
+        }
+        long span = 0;
+        for (Map.Entry<String, Counter> signal : counters.entrySet()) {
+            before.put(signal.getKey(), signal.getValue().baseline(now, active));
             for (Period period : signal.getValue().periods) {
                 if (!Signals.isJob(signal.getKey())) {
                     span = Math.max(span, Math.min(MINUTE, now - period.endNanos) + PERIOD);

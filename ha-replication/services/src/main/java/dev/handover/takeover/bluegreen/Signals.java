@@ -33,7 +33,7 @@ record Signals(
     /**
      * One signal before the switch.
      *
-     * @param minute the last minute, without bursts of refusals
+     * @param minute the last minute, without bursts
      * @param latest at least that minute, and more for a signal that is rare
      * @param activity one bit for each ten seconds of the minute in which a request was served
      */

@@ -135,12 +135,14 @@ class ComparisonTest {
         final double jobErrors;
         final int[] ages = new int[2];
         final boolean consumes;
+        final boolean hasRush;
         boolean crawls = true;
         List<String> ignored = List.of();
 
         Trial(long seed, String defect, int perSecond) {
             random = new SplittableRandom(seed);
             this.defect = defect;
+            hasRush = seed % 5 == 4;
             consumes = seed % 2 == 1;
             this.perSecond = perSecond;
             errors = new double[] {0, 0.001, 0.02}[random.nextInt(3)];
@@ -163,7 +165,7 @@ class ComparisonTest {
             fresh.declareJob("nightly");
             for (int second = -70; ; second++) {
                 now.addAndGet(SECOND);
-                double rate = perSecond * (second > 0 ? change : 1);
+                double rate = perSecond * (second > 0 ? change : hasRush && second / 10 == -3 ? 30 : 1);
                 for (double at = random.nextExponential(); at < rate; at += random.nextExponential()) {
                     request(balanced(second));
                 }
