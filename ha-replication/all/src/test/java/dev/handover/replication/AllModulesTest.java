@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class AllModulesTest {
     /** The node, its settings, the classes that attach other modules to it, and the recovery of stopped nodes. */
     private static final String MAY_KNOW_EXTENSIONS = "dev\\.handover\\.replication\\."
-            + "(HaNode|NodeSettings|internal\\.settings\\.(NodeOptions|Persistence)"
+            + "(HaNode|NodeAssembly|NodeSettings|internal\\.settings\\.(NodeOptions|Persistence)"
             + "|internal\\.(extensions|disposable|writethrough|recover)\\.\\w+)(\\$.*)?";
 
     private final JavaClasses classes = HouseRules.productionClasses();

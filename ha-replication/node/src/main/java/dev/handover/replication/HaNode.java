@@ -5,55 +5,32 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaClosedException;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStatus;
-import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.internal.database.DatabaseArchiveStore;
 import dev.handover.continuity.Continuity;
-import dev.handover.continuity.internal.risk.Machine;
-import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VoterStatus;
 import dev.handover.event.EventBus;
-import dev.handover.internal.Environment;
 import dev.handover.internal.Mutex;
-import dev.handover.io.IoErrors;
-import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.internal.NodeColours;
 import dev.handover.replication.internal.NodeEnvironments;
 import dev.handover.replication.internal.NodeVetoes;
 import dev.handover.replication.internal.context.AnswerObserver;
-import dev.handover.replication.internal.disposable.DisposableExtension;
-import dev.handover.replication.internal.disposable.TemporaryHome;
 import dev.handover.replication.internal.extensions.ArchiveExtension;
 import dev.handover.replication.internal.extensions.ContinuityExtension;
-import dev.handover.replication.internal.extensions.MembersWithoutStore;
 import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.internal.outbox.OutboxParts;
 import dev.handover.replication.internal.replica.Replica;
-import dev.handover.replication.internal.settings.NodeOptions;
-import dev.handover.replication.internal.settings.OtherSite;
-import dev.handover.replication.internal.settings.Topology;
 import dev.handover.replication.internal.site.ReplicaSite;
 import dev.handover.replication.internal.state.NoStateMachine;
 import dev.handover.replication.internal.threads.Answer;
 import dev.handover.replication.internal.values.ColourClaims;
-import dev.handover.replication.internal.values.SharedResources;
 import dev.handover.replication.internal.values.Standing;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.FeatureLevels;
-import dev.handover.replication.register.internal.PolledRegisters;
-import dev.handover.replication.storage.JournalReader;
 import dev.handover.replication.storage.Journals;
-import dev.handover.replication.storage.SegmentedLog;
-import dev.handover.replication.storage.StorageOptions;
-import dev.handover.replication.storage.StoredGroups;
-import dev.handover.replication.transport.Transport;
-import dev.handover.replication.voters.VoterStore;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -108,7 +85,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
     /** Lets only one of several callers of {@link #leadership} join its group. */
     private final Mutex joining;
 
-    private HaNode(NodeRuntime runtime, ContinuityExtension continuity, @Nullable ArchiveExtension archive) {
+    HaNode(NodeRuntime runtime, ContinuityExtension continuity, @Nullable ArchiveExtension archive) {
         this.runtime = runtime;
         this.continuity = continuity;
         this.archive = archive;
@@ -579,15 +556,26 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
     /** Settings of a node. {@link #start} checks all of them. A builder starts one node. */
     public static final class Builder extends NodeSettings {
         /** Null for a disposable node. */
-        private final @Nullable NodeId id;
+        final @Nullable NodeId id;
 
-        private @Nullable DataSource database;
-        private boolean closesOnShutdown;
-        private @Nullable Runnable exit;
-        private NodeRuntime.@Nullable LogStores logStores;
-        private @Nullable Journals journals;
-        private @Nullable LongSupplier wallClock;
-        private @Nullable AnswerObserver answerObserver;
+        @Nullable
+        DataSource database;
+
+        boolean closesOnShutdown;
+
+        @Nullable
+        Runnable exit;
+
+        NodeRuntime.@Nullable LogStores logStores;
+
+        @Nullable
+        Journals journals;
+
+        @Nullable
+        LongSupplier wallClock;
+
+        @Nullable
+        AnswerObserver answerObserver;
 
         private Builder(@Nullable NodeId node) {
             super(node == null);
@@ -678,154 +666,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
          *     to another node or is used by another process. The message names the remedy, and no file has changed
          */
         public HaNode start() {
-            ConfigurationStore own = null; // this node's part of a store that other nodes may continue to use
-            TemporaryHome home = null;
-            ArchiveSettings table = null;
-            try {
-                NodeId node = id;
-                Topology.Store kind =
-                        Topology.Store.of(voters != null, database != null, configurationStore != null, node == null);
-                if (node == null) {
-                    options(); // before a directory is created
-                    home = TemporaryHome.create(layout.temporaryDirectory);
-                    node = home.id();
-                }
-                own = store(node).forNode(node, cluster);
-                Transport wire = required("transport", transport);
-                if (voters != null) {
-                    voters.defaultAddress(node).ifPresent(wire::defaultAddress);
-                }
-                if (persistence.needsTable() && home != null && own instanceof DatabaseStore database) {
-                    table = DatabaseArchiveStore.settings(database);
-                }
-                Path directory = home != null ? home.data() : required("dataDirectory", layout.dataDirectory);
-                NodeOptions checked = options(
-                        kind.opened(own),
-                        Topology.spareLack(own, wire),
-                        table,
-                        () -> Machine.kernelId(Environment.of(directory)));
-                return start(node, own, wire, directory, home, checked);
-            } catch (RuntimeException e) {
-                closeWhatWasGiven(e, own, table);
-                if (home != null) {
-                    home.close();
-                }
-                throw e;
-            }
-        }
-
-        private ConfigurationStore store(NodeId node) {
-            if (database != null) {
-                return new DatabaseStore(database, cluster);
-            } else if (voters == null) {
-                return Objects.requireNonNull(configurationStore);
-            }
-            Path directory = required("dataDirectory", layout.dataDirectory);
-            try {
-                return VoterStore.prepare(node, voters, directory, false);
-            } catch (IOException e) {
-                throw new UncheckedIOException(
-                        "node " + node + " cannot open the voter's file in " + directory + ": " + IoErrors.reason(e),
-                        e);
-            }
-        }
-
-        private HaNode start(
-                NodeId node,
-                ConfigurationStore store,
-                Transport wire,
-                Path directory,
-                @Nullable TemporaryHome home,
-                NodeOptions checked) {
-            OtherSite other = checked.topology().otherSite();
-            if (other != null) {
-                other.check(node, voters == null ? Set.of() : voters.addresses().keySet());
-            }
-            StorageOptions onDisk = storage;
-            JournalReader reader = new JournalReader();
-            NodeRuntime.LogStores inFiles = home == null
-                    ? (place, group, self, listener) -> SegmentedLog.open(place, group, self, onDisk, reader, listener)
-                    : (place, group, self, listener) ->
-                            SegmentedLog.openTemporary(place, group, self, onDisk, reader, listener);
-            NodeRuntime.LogStores logs = logStores == null ? inFiles : logStores;
-            Journals together = Objects.requireNonNullElseGet(
-                    journals,
-                    () -> home == null ? new Journals(directory, onDisk) : Journals.temporary(directory, onDisk));
-            if (logStores == null) {
-                try {
-                    together.checkDirectory();
-                    StoredGroups.checkOwner(directory, node);
-                } catch (IOException e) {
-                    throw new UncheckedIOException(
-                            "node " + node + " cannot start with this data directory: " + IoErrors.reason(e), e);
-                }
-            }
-            NodeRuntime runtime = new NodeRuntime(node, checked, wire, store, directory, logs, together);
-            runtime.wallClock(wallClock);
-            runtime.answerObserver(answerObserver);
-            ContinuityExtension continuity = new ContinuityExtension(runtime, directory, evidenceKey);
-            runtime.attach(continuity);
-            ArchiveExtension further =
-                    attach(runtime, directory, checked.persistence().further());
-            ArchiveExtension archived =
-                    attach(runtime, directory, checked.persistence().primary());
-            if (store instanceof PolledRegisters.Holder polled) {
-                runtime.attach(new MembersWithoutStore(polled.registers()));
-            }
-            if (home != null && store instanceof PolledRegisters.Holder polled) {
-                runtime.attach(new DisposableExtension(runtime, polled.registers(), archived, home));
-            }
-            try {
-                runtime.start();
-                if (closesOnShutdown) {
-                    runtime.shutdown().closeOnShutdown();
-                }
-            } catch (IOException e) {
-                runtime.shutdown().close();
-                String reason = IoErrors.reason(e);
-                String known = "node " + node + " cannot listen";
-                throw new UncheckedIOException(reason.startsWith(known) ? reason : known + ": " + reason, e);
-            } catch (RuntimeException e) {
-                runtime.shutdown().close();
-                throw e;
-            }
-            HaNode started = new HaNode(runtime, continuity, further != null ? further : archived);
-            continuity.observe(started, drills, exit, onDisk.reserveBytes());
-            return started;
-        }
-
-        private static @Nullable ArchiveExtension attach(
-                NodeRuntime runtime, Path directory, @Nullable ArchiveSettings archive) {
-            if (archive == null) {
-                return null;
-            }
-            ArchiveExtension extension = new ArchiveExtension(runtime, directory, archive);
-            runtime.attach(extension);
-            return extension;
-        }
-
-        private static <T> T required(String name, @Nullable T value) {
-            if (value == null) {
-                throw new IllegalArgumentException(name + " is not set; call HaNode.Builder." + name);
-            }
-            return value;
-        }
-
-        private void closeWhatWasGiven(
-                RuntimeException cause, @Nullable ConfigurationStore store, @Nullable ArchiveSettings table) {
-            Path directory = layout.dataDirectory != null ? layout.dataDirectory : layout.temporaryDirectory;
-            Environment environment = directory == null ? Environment.ofHolder(transport) : Environment.of(directory);
-            ArchiveStore archived = persistence.archive == null ? null : persistence.archive.store();
-            ArchiveStore opened = table == null ? null : table.store();
-            for (AutoCloseable given : new @Nullable AutoCloseable[] {transport, store, archived, opened}) {
-                if (given != null && !SharedResources.of(environment).isUsed(given)) {
-                    try {
-                        given.close();
-                    } catch (Exception e) {
-                        cause.addSuppressed(e);
-                    }
-                }
-            }
+            return new NodeAssembly(this).start();
         }
     }
 }

@@ -62,13 +62,13 @@ final class OperatorMutations {
             NodeMutation.of(
                     "refused-start-writes",
                     RefusedStarts.class,
-                    "HaNode",
-                    "VoterStore.prepare(node, voters, directory, false)",
-                    "VoterStore.open(node, voters, directory, false)"),
+                    "NodeAssembly",
+                    "VoterStore.prepare(node, settings.voters, directory, false)",
+                    "VoterStore.open(node, settings.voters, directory, false)"),
             NodeMutation.of(
                             "wrong-id-sets-vote-aside",
                             RefusedStarts.class,
-                            "HaNode",
+                            "NodeAssembly",
                             "StoredGroups.checkOwner(directory, node);",
                             "")
                     .and("VoterThread", "VoterFile.check(directory, self);", "")
