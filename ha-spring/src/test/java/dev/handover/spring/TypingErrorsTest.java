@@ -90,11 +90,26 @@ class TypingErrorsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"handover.node-id", "handover.cluster", "handover.zone", "handover.host"})
+    @ValueSource(
+            strings = {
+                "handover.node-id",
+                "handover.cluster",
+                "handover.zone",
+                "handover.preferred-zone",
+                "handover.host"
+            })
     void shouldWarnOfWhiteSpaceAroundAName(String key, CapturedOutput log) {
         nodeWith(key, " a\t").run(context -> assertThat(context).hasNotFailed());
 
         assertThat(log).contains(key + " is ' a").contains("'a' is used");
+    }
+
+    @Test
+    void shouldWarnOfAPreferredZoneOnANodeWithoutAZone(CapturedOutput log) {
+        nodeWith("handover.preferred-zone", "west")
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(log).contains("handover.preferred-zone is 'west', but this node has no zone", "set handover.zone");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.handover.spring.internal.properties;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Tier;
 import dev.handover.continuity.Continuity;
@@ -83,6 +84,8 @@ class HandoverPropertiesTest {
                 "handover.max-pending-size=1MB",
                 "handover.max-feature-level=1",
                 "handover.transfer-when-slow=false",
+                "handover.transfer-to-preferred=false",
+                "handover.preferred-zone=none",
                 "handover.spare=0",
                 "handover.replicas=3",
                 "handover.record-failovers=false",
@@ -126,6 +129,7 @@ class HandoverPropertiesTest {
             NodePropertyMapper.apply(bound, builder);
             assertThat(builder)
                     .hasFieldOrPropertyWithValue("transferWhenSlow", false)
+                    .hasFieldOrPropertyWithValue("transferToPreferred", false)
                     .hasFieldOrPropertyWithValue("attributes", Map.of("zone", "south", "host", "rack-7"))
                     .hasFieldOrPropertyWithValue("layout.spare", 0);
             assertThat(context.getBean(HaNode.class).address()).hasToString("orders-1.example.com/<unresolved>:7199");
@@ -139,6 +143,24 @@ class HandoverPropertiesTest {
                             () -> Continuity.of(context.getBean(HaNode.class)).proofs())
                     .hasMessageContaining("recordFailovers(false)");
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1000, 1", "1000, 1000"})
+    void shouldAnnounceWhereLeadersBelong(String priority, String weight, CapturedOutput log) {
+        runner.withPropertyValues(complete().toArray(String[]::new))
+                .withPropertyValues("handover.priority=" + priority, "handover.weight=" + weight)
+                .withPropertyValues("handover.zone=south", "handover.preferred-zone=north")
+                .run(context -> {
+                    HaNode node = context.getBean(HaNode.class);
+                    Await.until("the node is announced", () -> !node.members().isEmpty());
+                    assertThat(node.members().iterator().next().attributes())
+                            .containsEntry("priority", priority)
+                            .containsEntry("weight", weight)
+                            .containsEntry("zone", "south")
+                            .containsEntry("preferred-zone", "north");
+                });
+        assertThat(log).doesNotContain("is never preferred");
     }
 
     @Test
@@ -208,6 +230,11 @@ class HandoverPropertiesTest {
         handover.storage.reserve           | -1B            | reserveBytes -1 is below 0
         handover.transport.max-frame-size  | 1B             | maxFrameBytes 1 is not in
         handover.transport.max-frame-size  | 1GB            | max
+        handover.priority                  | 1001           | 1001 is out of range. Use -1000 to 1000
+        handover.priority                  | -1001          | -1001 is out of range. Use -1000 to 1000
+        handover.weight                    | 0              | 0 is out of range. Use 1 to 1000
+        handover.weight                    | 1001           | 1001 is out of range. Use 1 to 1000
+        handover.preferred-zone            | a\tb           | has a control character
         handover.spare                     | 2              | spare 2 is neither 0
         handover.replicas                  | 0              | replicas 0 is below 1
         handover.min-in-sync               | 0              | 0 is below 1

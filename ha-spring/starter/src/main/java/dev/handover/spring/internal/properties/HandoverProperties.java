@@ -102,6 +102,14 @@ import org.springframework.util.unit.DataSize;
  *     false.
  * @param zone Zone of this node, such as a data centre or rack. Replicas in one zone are reported as a risk. Default:
  *     none.
+ * @param priority Rank of this node as a leader, from -1000 to 1000. The in-sync node with the highest one leads. See
+ *     docs/operations/upgrades.md#choose-which-node-leads. Default: 0.
+ * @param preferredZone Zone whose nodes lead before all others, whatever their priority. Use the same on all nodes, and
+ *     set handover.zone on each. Default: none.
+ * @param transferToPreferred Whether this node gives its leaderships to an in-sync node that has a higher priority or
+ *     is in the preferred zone. Otherwise, that node leads only when this one stops or fails. Default: true.
+ * @param weight Share of the partitions that this node leads, relative to the other nodes, from 1 to 1000. See
+ *     docs/guides/partitions.md#weights-zones-and-priorities. Default: 1.
  * @param host Name of the machine on which this node runs, if its virtual machine shares it with others. Replicas on
  *     one host are reported as a risk. Default: nodes on one kernel count as one host.
  * @param maxCommandSize Largest size of a command. Must be the same on every node. Default: 1MB.
@@ -170,6 +178,10 @@ public record HandoverProperties(
         @Nullable Boolean followerReadLeases,
         @Nullable Boolean learner,
         @Nullable String zone,
+        @Nullable Integer priority,
+        @Nullable String preferredZone,
+        @Nullable Boolean transferToPreferred,
+        @Nullable Integer weight,
         @Nullable String host,
         @Nullable DataSize maxCommandSize,
         @Nullable Integer maxPendingCommands,
@@ -257,6 +269,8 @@ public record HandoverProperties(
         PropertyValues.checkSize("handover.max-command-size", maxCommandSize, Integer.MAX_VALUE, "1MB");
         PropertyValues.checkSize("handover.max-pending-size", maxPendingSize, Long.MAX_VALUE, "64MB");
         PropertyValues.checkSize("handover.snapshot-size", snapshotSize, Long.MAX_VALUE, "256MB");
+        PropertyValues.checkRange("handover.priority", priority, -1000, 1000);
+        PropertyValues.checkRange("handover.weight", weight, 1, 1000);
         if (minInSync != null && minInSync < 1) {
             throw new InvalidPropertyException(
                     "handover.min-in-sync",

@@ -41,6 +41,7 @@ public final class LenientBindHandler extends AbstractBindHandler {
                     "election.path",
                     "election.record-directory",
                     "election.zone",
+                    "preferred-zone",
                     "read-leases",
                     "ssl.bundle",
                     "stop-delay",

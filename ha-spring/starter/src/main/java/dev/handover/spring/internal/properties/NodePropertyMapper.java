@@ -64,6 +64,10 @@ public final class NodePropertyMapper {
         ifSet(properties.learner(), builder::learner);
         ifSet(properties.zone(), zone -> attribute(builder, MemberAttributes.ZONE, zone));
         ifSet(properties.host(), host -> attribute(builder, MemberAttributes.HOST, host));
+        ifSet(properties.priority(), builder::priority);
+        ifSet(properties.preferredZone(), zone -> attribute(builder, MemberAttributes.PREFERRED_ZONE, zone));
+        ifSet(properties.transferToPreferred(), builder::transferToPreferred);
+        ifSet(properties.weight(), weight -> attribute(builder, MemberAttributes.WEIGHT, weight.toString()));
         ifSet(properties.readLeases(), builder::readLeases);
         ifSet(properties.followerReadLeases(), builder::followerReadLeases);
         ifSet(properties.maxFeatureLevel(), builder::maxFeatureLevel);

@@ -36,6 +36,7 @@ final class PaddedValues {
             "handover.node-id",
             "handover.cluster",
             "handover.zone",
+            "handover.preferred-zone",
             "handover.host",
             "handover.transport.host",
             "handover.transport.advertised-host",

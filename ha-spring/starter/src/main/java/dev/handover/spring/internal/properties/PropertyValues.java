@@ -83,6 +83,13 @@ final class PropertyValues {
         }
     }
 
+    static void checkRange(String key, @Nullable Integer value, int least, int most) {
+        if (value != null && (value < least || value > most)) {
+            throw new InvalidPropertyException(
+                    key, value + " is out of range", "Use " + least + " to " + most + ", or leave it out.");
+        }
+    }
+
     static void checkSize(String key, @Nullable DataSize value, long most, String example) {
         if (value != null && (value.toBytes() < 1 || value.toBytes() > most)) {
             throw new InvalidPropertyException(

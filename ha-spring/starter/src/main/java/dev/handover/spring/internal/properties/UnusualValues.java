@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
 
 /** Finds values that are allowed but far outside the useful range, mostly because of a wrong unit. */
 final class UnusualValues {
@@ -121,6 +122,12 @@ final class UnusualValues {
                     "{} is set, so username, acl, session-timeout and ssl.bundle of handover.zookeeper have no effect;"
                             + " remove them",
                     properties.hasDatabase() ? "handover.store=database" : VoterSetting.KEY);
+        }
+        if (StringUtils.hasText(properties.preferredZone()) && !StringUtils.hasText(properties.zone())) {
+            LOG.warn(
+                    "handover.preferred-zone is '{}', but this node has no zone and is never preferred;"
+                            + " set handover.zone",
+                    properties.preferredZone());
         }
         warnOfLong("handover.hand-over-timeout", properties.handOverTimeout(), "a stop may take that long");
         warnOfLong("handover.stop-delay", properties.stopDelay(), "each stop takes that long");
