@@ -38,13 +38,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The applied state of a group: its state machine, its sessions, and the reads that wait for them. Everything runs on
+ * Applies committed entries to the state machine and the sessions of a group, and answers them. Everything runs on
  * the applier thread, except for the methods that say otherwise.
  */
 public final class GroupApplier {
@@ -60,13 +59,6 @@ public final class GroupApplier {
         void appliesNow(long index);
 
         void applicationFailed(String reason, Throwable cause);
-    }
-
-    private record WaitingRead(long index, ReadRequest<?> read) implements Comparable<WaitingRead> {
-        @Override
-        public int compareTo(WaitingRead other) {
-            return Long.compare(index, other.index);
-        }
     }
 
     /** A command of this node whose session was unknown, or the opening of a session with its index. */
@@ -98,7 +90,7 @@ public final class GroupApplier {
                 if (entries != null) {
                     applier.apply(entries, waiting);
                 } else {
-                    applier.leadership(leadsSince);
+                    applier.roles.leadership(leadsSince);
                 }
             } catch (RuntimeException | Error e) {
                 applier.defect(e);
@@ -111,7 +103,6 @@ public final class GroupApplier {
 
     private static final Logger LOG = Loggers.of(GroupApplier.class);
     private static final byte[] NOTHING = {};
-    private static final long NONE = Long.MAX_VALUE;
 
     private final ReplicaContext replica;
     private final Owner owner;
@@ -126,6 +117,7 @@ public final class GroupApplier {
     private final LocalReads localReads;
     private final AnswerComparison comparison;
     private final GroupOutbox outbox;
+    private final RoleCallbacks roles;
     private final String release;
     private Sessions sessions = new Sessions();
     private SnapshotPosition position = SnapshotPosition.NONE;
@@ -133,23 +125,17 @@ public final class GroupApplier {
     private SnapshotRestorer.@Nullable Progress catchingUp;
 
     private final Function<LogEntry, byte[]> apply = this::apply;
-    private SkippedEntries skipped = SkippedEntries.NONE;
-    /** The first index that is not applied yet and may have to be skipped. */
-    private long nextSkipped = NONE;
+    private final EntrySkipper skipper;
     /** The memory from which a command was last read in place, and the buffer for it. */
     private @Nullable PayloadMemory viewed;
 
     private @Nullable ByteBuffer view;
-    private final PriorityQueue<WaitingRead> reads = new PriorityQueue<>();
+    private final WaitingReads reads = new WaitingReads();
     private @Nullable HandoverException stopped;
     private boolean failed;
     private boolean warnedOfUnchecked;
     /** The entry on which the state machine threw an exception. */
     private volatile @Nullable SnapshotPosition failedOn;
-
-    private long appliedBarrierEpoch;
-    private long wantedLeadership;
-    private long toldLeadership;
 
     private volatile long appliedIndex;
 
@@ -167,6 +153,8 @@ public final class GroupApplier {
         restores = new PendingRestores(replica.node().applier());
         localReads = new LocalReads(replica, owner, this);
         comparison = new AnswerComparison(replica, stateMachine, this::hasFailed);
+        skipper = new EntrySkipper(replica);
+        roles = new RoleCallbacks(this, stateMachine, outbox);
         release = stateMachine.implementationVersion();
     }
 
@@ -265,11 +253,9 @@ public final class GroupApplier {
             restore.run();
             readableIndex = appliedIndex;
         } catch (ReplicaFaultedException refusal) {
-            failed = true;
-            owner.applicationFailed(String.valueOf(refusal.getMessage()), refusal);
+            fail(String.valueOf(refusal.getMessage()), refusal);
         } catch (Throwable e) {
-            failed = true;
-            owner.applicationFailed(
+            fail(
                     "the state cannot be restored from the snapshot at index " + at.index() + ": " + e
                             + ". If the state machine is at fault, such as a new release that cannot read what the old one wrote,"
                             + " correct it and restart the process. If the snapshot is damaged: "
@@ -284,7 +270,7 @@ public final class GroupApplier {
         position = at;
         appliedIndex = at.index();
         snapshots.restored(at.index());
-        checkSkipped();
+        skipper.check(position, sessions);
     }
 
     /**
@@ -293,65 +279,25 @@ public final class GroupApplier {
      */
     public void skip(SkippedEntries entries) {
         replica.node().applier().run(() -> {
-            if (failed || stopped != null || entries.isOlderThan(skipped)) {
+            if (failed || stopped != null) {
                 return;
             }
-            skipped = entries;
             try {
-                checkSkipped();
+                skipper.update(entries, position, sessions);
             } catch (IllegalStateException e) {
                 readableIndex = -1;
-                failed = true;
-                owner.applicationFailed(String.valueOf(e.getMessage()), e);
+                fail(String.valueOf(e.getMessage()), e);
             }
         });
     }
 
-    /**
-     * Throws an exception if this state has applied an entry that the other replicas skip, because it then differs from
-     * theirs. An entry from before a change of sites does not count: a take-over may have lost it.
-     */
-    private void checkSkipped() {
-        nextSkipped = NONE;
-        for (Map.Entry<Long, Long> entry : skipped.epochsByIndex().entrySet()) {
-            long index = entry.getKey();
-            if (index > position.index()) {
-                nextSkipped = index;
-                return;
-            } else if (!sessions.hasSkipped(index, entry.getValue())
-                    && Turns.of(position.epoch()) <= Turns.of(entry.getValue())) {
-                throw new IllegalStateException("this replica has applied the entry at index " + index + " of epoch "
-                        + entry.getValue()
-                        + ", which an operator has had the group skip: its state is not that of the others. "
-                        + RebuildAdvice.of(replica.standing().configuration(), replica.self())
-                        + ". First see that another replica runs without this fault (ha-admin status): if all have"
-                        + " applied the entry, keep all data directories");
-            }
-        }
-    }
-
     private byte @Nullable [] take(LogEntry entry) {
-        return entry.index() < nextSkipped ? process(entry) : takeOrSkip(entry);
-    }
-
-    private byte @Nullable [] process(LogEntry entry) {
+        if (skipper.isSkipped(entry)) {
+            return skipper.skip(entry, sessions);
+        }
         byte[] result = sessions.apply(entry, apply);
         outbox.applied(entry);
         return result;
-    }
-
-    private byte @Nullable [] takeOrSkip(LogEntry entry) {
-        Long following = skipped.epochsByIndex().higherKey(entry.index());
-        nextSkipped = following == null ? NONE : following;
-        if (!skipped.contains(entry.index(), entry.epoch())) {
-            return process(entry);
-        }
-        replica.publish(new HaEvent.EntrySkipped(
-                replica.environment().now(), replica.self().node(), replica.group(), entry.index(), entry.epoch()));
-        return sessions.skip(
-                entry,
-                MarkedAnswer.of(new CommandRejectedException("the command at index " + entry.index() + " of epoch "
-                        + entry.epoch() + " was not applied: an operator has had the group skip it")));
     }
 
     /** Returns the entry on which the state machine threw an exception; null if there is none. Any thread. */
@@ -421,7 +367,7 @@ public final class GroupApplier {
             }
             if (entry.kind() == LogEntry.Kind.BARRIER) {
                 record(entry);
-                appliedBarrierEpoch = entry.epoch();
+                roles.barrierApplied(entry.epoch());
             }
             Origin origin = waiting == null ? null : waiting[i];
             if (origin instanceof Submission submission) {
@@ -449,7 +395,7 @@ public final class GroupApplier {
         readableIndex = isWhole ? appliedIndex : -1;
         send(replies);
         give(answers, results, bytes, isWhole);
-        callOnLeaderIfDue();
+        roles.callOnLeaderIfDue();
         answerReads();
         if (isWhole) {
             logProgress(appliedIndex);
@@ -648,56 +594,17 @@ public final class GroupApplier {
                 .position(begin);
     }
 
-    /**
-     * Notifies the state machine of a change of the leadership.
-     *
-     * @param epoch the epoch since which this replica leads, and whose first entry is committed; 0 if it does not lead
-     */
-    void leadership(long epoch) {
-        if (epoch != wantedLeadership && toldLeadership != 0) {
-            long before = toldLeadership;
-            toldLeadership = 0;
-            outbox.leads(false);
-            callRoleListener(false, before);
-        }
-        wantedLeadership = epoch;
-        callOnLeaderIfDue();
-    }
-
-    private void callOnLeaderIfDue() {
-        long epoch = wantedLeadership;
-        if (epoch != 0 && toldLeadership != epoch && appliedBarrierEpoch >= epoch) {
-            toldLeadership = epoch;
-            callRoleListener(true, epoch);
-            outbox.leads(!failed);
-        }
-    }
-
-    private void callRoleListener(boolean leads, long epoch) {
-        if (failed) {
-            return;
-        }
-        try {
-            if (leads) {
-                stateMachine.onLeader(epoch);
-            } else {
-                stateMachine.onFollower(epoch);
-            }
-        } catch (Throwable e) {
-            failed = true;
-            owner.applicationFailed(
-                    "StateMachine." + (leads ? "onLeader" : "onFollower") + "(" + epoch + ") threw " + e
-                            + " after index " + appliedIndex + ". Correct the state machine and restart the process",
-                    e);
-        }
+    /** Stops applying, and has the replica stop itself. */
+    void fail(String reason, Throwable cause) {
+        failed = true;
+        owner.applicationFailed(reason, cause);
     }
 
     /**
      * Stops applying after an error in this class. Entries may have been left out, and later ones must not be applied.
      */
     private void defect(Throwable e) {
-        failed = true;
-        owner.applicationFailed(
+        fail(
                 "applying failed after index " + appliedIndex + " with " + e
                         + ". This replica's state is no longer known to be that of the others; restart the process",
                 e);
@@ -710,7 +617,7 @@ public final class GroupApplier {
         } else if (index <= appliedIndex && !failed) {
             read.answer();
         } else {
-            reads.add(new WaitingRead(index, read));
+            reads.add(index, read);
         }
     }
 
@@ -720,8 +627,8 @@ public final class GroupApplier {
     }
 
     private void answerReads() {
-        while (!failed && !reads.isEmpty() && reads.peek().index <= appliedIndex) {
-            reads.remove().read.answer();
+        if (!failed) {
+            reads.answerUpTo(appliedIndex);
         }
         localReads.applied();
     }
@@ -734,20 +641,17 @@ public final class GroupApplier {
 
     /** Removes waiting reads that were answered otherwise. */
     void forgetAnswered() {
-        reads.removeIf(waiting -> waiting.read.future.isDone());
+        reads.forgetAnswered();
     }
 
     /** Stops applying and answering. */
     public void stop(HandoverException reason) {
-        leadership(0);
+        roles.leadership(0);
         stopped = reason;
         readableIndex = -1;
         outbox.end();
         snapshots.stop();
-        for (WaitingRead waiting : reads) {
-            waiting.read.fail(reason);
-        }
-        reads.clear();
+        reads.fail(reason);
         localReads.stop(reason);
     }
 }
