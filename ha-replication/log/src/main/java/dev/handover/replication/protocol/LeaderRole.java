@@ -7,15 +7,14 @@ import dev.handover.Role;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.replication.protocol.internal.state.InvariantViolation;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One uninterrupted leadership, across all epochs that its changes of the in-sync set create. Handles commands, reads,
- * and the messages of the other replicas.
+ * One uninterrupted leadership, across all epochs that its changes of the in-sync set create. Handles commands and
+ * the messages of the other replicas. {@link LeaderReads} answers its reads.
  */
 final class LeaderRole {
     /**
@@ -29,7 +28,8 @@ final class LeaderRole {
     private final GroupView group;
     private final Map<ReplicaId, FollowerProgress> followers;
     private final LogClock clock;
-    private final ReadConfirmation reads;
+    private final ReadConfirmation rounds;
+    private final LeaderReads reads;
     private final SnapshotFeed feed;
     private final InSyncPolicy policy;
     private final MemberSelection selection;
@@ -62,12 +62,13 @@ final class LeaderRole {
         group = new GroupView(state, configuration);
         followers = group.followers;
         clock = new LogClock(state);
-        reads = new ReadConfirmation(state);
+        rounds = new ReadConfirmation(state);
         feed = new SnapshotFeed(state, followers);
         policy = new InSyncPolicy(state);
         selection = new MemberSelection(state, group, policy, feed);
-        shipping = new LogShipping(state, followers, feed, policy, reads, selection);
-        quorum = new Quorum(state, agent, group, reads);
+        shipping = new LogShipping(state, followers, feed, policy, rounds, selection);
+        quorum = new Quorum(state, agent, group, rounds);
+        reads = new LeaderReads(state, agent, group, quorum, shipping, rounds);
         configurationChanges = new ConfigurationChanges(state, agent, group, quorum, policy, feed, selection);
         transferTargets = new TransferTargets(state, group, policy, shipping, selection);
         catchUpThrottle = new CatchUpThrottle(state, policy, selection);
@@ -291,7 +292,7 @@ final class LeaderRole {
 
     /** R29: a caller on that node waits until its replica has applied everything that was appended so far. */
     void awaitedOn(NodeId node) {
-        awaitedOn(node, state.log.lastIndex());
+        shipping.awaitedOn(node, state.log.lastIndex());
     }
 
     /** R33: callers on these nodes wait for the last entries. */
@@ -302,15 +303,6 @@ final class LeaderRole {
             if (!isDirect || id == null || !state.lent.holders().contains(id)) {
                 awaitedOn(node);
             }
-        }
-    }
-
-    private void awaitedOn(NodeId node, long index) {
-        ReplicaId id = state.heard.get(node);
-        FollowerProgress follower = id == null ? null : followers.get(id);
-        if (follower != null) {
-            follower.awaitedIndex = Math.max(follower.awaitedIndex, index);
-            shipping.flush(follower);
         }
     }
 
@@ -335,7 +327,7 @@ final class LeaderRole {
                     + ", but the log ends at " + state.log.lastIndex());
         }
         follower.probing = false;
-        reads.answered(follower, ack.round());
+        rounds.answered(follower, ack.round());
         follower.acknowledged(ack.durableIndex(), state.log.lastIndex(), state.now);
         quorum.advance();
         quorum.confirmReads();
@@ -349,7 +341,7 @@ final class LeaderRole {
         if (follower == null || mismatch.epoch() != group.configuration.epoch()) {
             return;
         }
-        reads.answered(follower, mismatch.round());
+        rounds.answered(follower, mismatch.round());
         quorum.confirmReads();
         shipping.mismatch(follower, mismatch);
     }
@@ -442,34 +434,10 @@ final class LeaderRole {
         changeConfiguration();
     }
 
-    // ---- reads
+    // ---- reads and leases
 
-    void read(List<Long> readIds) {
-        for (long readId : readIds) {
-            reads.add(null, readId, null);
-        }
-        serveReads(null);
-    }
-
-    /** R16: returns the lease by which this leader may answer reads now, or null if there is none. */
-    @Nullable
-    Lease lease() {
-        // R6, R25: no lease while a change is in doubt, or after a long pause
-        return isServing() && agent.proposal() == null && !quorum.awaitsStore()
-                ? state.leases.current(group.configuration, quorum.grantedNanos())
-                : null;
-    }
-
-    /** R16: answers reads without a confirmation round if there is a lease. */
-    void readLeased(List<Long> readIds) {
-        Lease lease = lease();
-        if (lease == null) {
-            read(readIds);
-            return;
-        }
-        for (long readId : readIds) {
-            reads.confirmed(null, readId, quorum.highestCommit(), lease);
-        }
+    LeaderReads reads() {
+        return reads;
     }
 
     void leaseGranted(ReplicaId from, Message.LeaseGranted answer) {
@@ -492,7 +460,7 @@ final class LeaderRole {
         if (follower != null && wish.epoch() == group.configuration.epoch()) {
             follower.firmNanos = Math.max(follower.firmNanos, wish.sentNanos());
             // R21: without ticks, a follower does not notice when its clocks jump
-            if (state.options.leases().followers() && !follower.resting && lease() != null) {
+            if (state.options.leases().followers() && !follower.resting && reads.lease() != null) {
                 quorum.lendTo(follower, wish.requestId());
             }
         }
@@ -501,51 +469,6 @@ final class LeaderRole {
     /** Commits may have waited for a lease that was returned (R30), or for a pledge that has ended (R32). */
     void leaseReturned() {
         quorum.advance();
-    }
-
-    /** R16: answers at once if the request itself is confirmation enough, or there is a lease. */
-    void readIndexRequested(ReplicaId from, Message.ReadIndexRequest request) {
-        ReplicaId witness = request.confirms() ? from : null;
-        boolean confirmed = quorum.isServing() && quorum.confirms(reads.round() + 1, witness)
-                || state.leases.isClockTrusted() && lease() != null;
-        if (!confirmed) {
-            reads.add(from.node(), request.requestId(), witness);
-            serveReads(witness);
-        }
-        awaitedOn(from.node(), quorum.isServing() ? quorum.highestCommit() : state.log.lastIndex());
-        FollowerProgress asker = followers.get(from);
-        if (asker != null && asker.sentCommit < state.commitIndex) {
-            shipping.flush(asker); // it has to apply the log up to the read index
-        }
-        state.leases.demanded();
-        if (asker != null && asker.resting && state.leases.areInDemand()) {
-            shipping.heartbeat(asker); // R21: it gets a lease, and does not rest while it reads
-        }
-        if (confirmed) {
-            reads.confirmed(from.node(), request.requestId(), quorum.highestCommit(), null);
-        }
-    }
-
-    private void serveReads(@Nullable ReplicaId witness) {
-        if (quorum.isServing()) { // R16: only after the leader's own barrier is committed
-            reads.serve(quorum.highestCommit());
-        }
-        quorum.recheckReads();
-        if (reads.unconfirmed()) {
-            askForRound(witness);
-        }
-    }
-
-    private void askForRound(@Nullable ReplicaId witness) {
-        Collection<ReplicaId> asked = quorum.toAsk(witness);
-        for (FollowerProgress follower : followers.values()) {
-            if (quorum.members().contains(follower.id)) {
-                follower.busyNanos = state.now;
-            }
-            if (asked.contains(follower.id)) {
-                shipping.heartbeat(follower);
-            }
-        }
     }
 
     // ---- members
@@ -606,13 +529,11 @@ final class LeaderRole {
             return;
         }
         policy.evaluateSet(
-                group.configuration, followers, state.commitIndex < state.log.lastIndex() || reads.unconfirmed());
+                group.configuration, followers, state.commitIndex < state.log.lastIndex() || rounds.unconfirmed());
         selection.applyLimit();
         tenure.tick(rests());
         shipping.tick();
-        if (reads.isLate()) {
-            askForRound(null);
-        }
+        reads.tick();
         for (FollowerProgress follower : followers.values()) {
             if (paused) {
                 follower.restartTimers(state.now); // R7: a pause of the leader is not the followers' fault
@@ -658,7 +579,7 @@ final class LeaderRole {
                 && !another
                 && !state.disk.lacksRoom()
                 && state.applier.isIdle()
-                && reads.isEmpty()
+                && rounds.isEmpty()
                 && !quorum.hasIntent()
                 && quiescence.isSettled()
                 && selection.isSettled();
@@ -704,6 +625,7 @@ final class LeaderRole {
     void drain() {
         if (drainDeadlineNanos == Long.MAX_VALUE) {
             drainDeadlineNanos = state.now + state.options.drainTimeoutNanos();
+            reads.drain();
             state.become(Role.DRAINING, "stop asked for");
             if (state.storeLease.isRequired()) {
                 state.lent.recallAll();
@@ -773,7 +695,7 @@ final class LeaderRole {
 
     void end() {
         state.leases.drop();
-        reads.fail(Effect.Rejection.NOT_LEADER);
+        rounds.fail(Effect.Rejection.NOT_LEADER);
     }
 
     long uncommittedBytes() {

@@ -1,5 +1,6 @@
 package dev.handover.replication.protocol;
 
+import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import java.util.List;
 import java.util.Map;
@@ -260,5 +261,15 @@ final class LogShipping {
         follower.fetchId = 0;
         follower.next = follower.match > 0 ? follower.match + 1 : follower.next;
         probe(follower);
+    }
+
+    /** R29: sends entries at once to a node on which a caller waits for this index. */
+    void awaitedOn(NodeId node, long index) {
+        ReplicaId id = state.heard.get(node);
+        FollowerProgress follower = id == null ? null : followers.get(id);
+        if (follower != null) {
+            follower.awaitedIndex = Math.max(follower.awaitedIndex, index);
+            flush(follower);
+        }
     }
 }

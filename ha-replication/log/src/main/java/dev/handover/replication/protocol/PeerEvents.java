@@ -229,7 +229,7 @@ final class PeerEvents {
             following.readIndex(from, reply);
         } else if (message instanceof Message.ReadIndexRequest request) {
             if (leadership != null) {
-                leadership.readIndexRequested(from, request);
+                leadership.reads().readIndexRequested(from, request);
             } else {
                 state.send(from.node(), new Message.ReadIndexReply(request.requestId(), -1));
             }

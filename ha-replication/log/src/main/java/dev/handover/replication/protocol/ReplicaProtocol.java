@@ -298,7 +298,7 @@ public final class ReplicaProtocol {
     private void read(List<Long> readIds) {
         LeaderRole leading = roles.leading();
         if (leading != null) {
-            leading.read(readIds);
+            leading.reads().read(readIds);
         } else {
             following.read(readIds, roles.knownLeader());
         }
@@ -308,7 +308,7 @@ public final class ReplicaProtocol {
         state.leases.demanded();
         LeaderRole leading = roles.leading();
         if (leading != null) {
-            leading.readLeased(readIds);
+            leading.reads().readLeased(readIds);
         } else if (!state.leases.answerAsFollower(readIds)) {
             following.read(readIds, roles.knownLeader());
         }

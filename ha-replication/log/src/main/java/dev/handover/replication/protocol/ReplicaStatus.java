@@ -68,7 +68,9 @@ public final class ReplicaStatus {
      */
     public @Nullable Lease lease() {
         LeaderRole leading = roles.leading();
-        Lease lease = state.ended ? null : leading == null ? state.leases.borrowed() : leading.lease();
+        Lease lease = state.ended
+                ? null
+                : leading == null ? state.leases.borrowed() : leading.reads().lease();
         return lease == null
                 ? null
                 : new Lease(lease.term(), Math.min(lease.untilNanos(), state.now + UNWATCHED_NANOS));

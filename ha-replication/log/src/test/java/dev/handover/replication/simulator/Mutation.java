@@ -252,7 +252,7 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "R16",
                     "r16-before-barrier",
                     "answers reads before its barrier has committed",
-                    "LeaderRole.java",
+                    "LeaderReads.java",
                     "        if (quorum.isServing()) { // R16: only",
                     "        if (state.log.lastIndex() >= 0) { // R16: only"),
             new Mutation(
@@ -315,9 +315,9 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "R16",
                     "r16-lease-in-doubt",
                     "takes leases from the old in-sync set while a change is in doubt",
-                    "LeaderRole.java",
-                    "isServing() && agent.proposal() == null && !quorum.awaitsStore()",
-                    "isServing() && !quorum.awaitsStore()"),
+                    "LeaderReads.java",
+                    "!draining && agent.proposal() == null && !quorum.awaitsStore()",
+                    "!draining && !quorum.awaitsStore()"),
             new Mutation(
                     "R16",
                     "r16-lease-late-goodbye",
