@@ -1,9 +1,7 @@
 package dev.handover.replication.protocol;
 
 import dev.handover.Configuration;
-import dev.handover.NodeId;
 import dev.handover.ReplicaId;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,7 +11,7 @@ import java.util.TreeMap;
  * "Hermes", 2020. This saves its callers the way of the acknowledgements through the leader.
  *
  * <p>The leader acknowledges too, but only while its own commit lacks nothing except the members' answers. Its {@link
- * Message.Ack} names the followers that wait, by one bit for each position in the in-sync set. The others send them a
+ * LeaderAck} names the followers that wait, by one bit for each position in the in-sync set. The others send them a
  * copy of their acknowledgements. Followers of earlier releases ignore both messages, and the leader's commit follows
  * in any case.
  */
@@ -35,18 +33,6 @@ final class DirectCommit {
         this.state = state;
     }
 
-    /** Returns the bits of the followers on these nodes. */
-    static long bitsOf(Configuration configuration, Collection<NodeId> nodes) {
-        List<ReplicaId> members = configuration.inSync();
-        long bits = 0;
-        for (int i = 0; i < Math.min(members.size(), Integer.SIZE); i++) {
-            if (nodes.contains(members.get(i).node()) && !members.get(i).equals(configuration.leader())) {
-                bits |= 1L << i;
-            }
-        }
-        return bits;
-    }
-
     /** Notes the acknowledgement of another replica, if it is from the epoch of this configuration. */
     void received(Configuration known, ReplicaId from, Message.Ack ack) {
         if (ack.epoch() != known.epoch() || !known.isInSync(from)) { // R33: exact epoch, exact identity
@@ -59,7 +45,7 @@ final class DirectCommit {
         }
         acknowledged.put(from, Math.max(ack.durableIndex(), acknowledged.getOrDefault(from, 0L)));
         if (from.equals(known.leader())) {
-            owedTo |= ack.round();
+            owedTo |= LeaderAck.of(ack).waiting();
             owedIndex = ack.durableIndex();
         }
     }

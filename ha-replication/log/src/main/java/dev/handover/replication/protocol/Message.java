@@ -25,10 +25,10 @@ public sealed interface Message {
 
     /**
      * Sent to the leader of {@code epoch}: what is durable here and matches the leader's log (R4). Members also send
-     * it to a follower that may commit directly (R33).
+     * it to a follower that may commit directly (R33). A frame of this type from the leader is a {@code LeaderAck}.
      *
      * @param durableIndex everything up to this index is durable and equal to the leader's log
-     * @param round greatest round received in this epoch. From the leader: the followers that wait, as bits
+     * @param round greatest round received in this epoch
      */
     record Ack(long epoch, long durableIndex, long round) implements OfCore {}
 

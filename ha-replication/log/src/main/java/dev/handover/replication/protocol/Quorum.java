@@ -101,13 +101,13 @@ final class Quorum {
     /** R33: acknowledges this leader's log to the members, unless its commit lacks more than their answers. */
     boolean acknowledgeTo(List<NodeId> waiting) {
         Configuration present = group.configuration;
-        long bits = DirectCommit.bitsOf(present, waiting);
+        long bits = LeaderAck.bitsOf(present, waiting);
         if (bits == 0 || state.log.durableIndex() <= state.commitIndex || !needsOnlyMembers()) {
             return false;
         }
         releasedIndex = state.log.durableIndex();
         for (ReplicaId member : members()) {
-            state.send(member.node(), new Message.Ack(present.epoch(), releasedIndex, bits));
+            state.send(member.node(), new LeaderAck(present.epoch(), releasedIndex, bits).toFrame());
         }
         return true;
     }
