@@ -6,15 +6,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.internal.database.DatabaseArchiveStore;
+import dev.handover.replication.database.internal.JdbcConnection;
 import dev.handover.replication.database.internal.JdbcSource;
 import dev.handover.replication.register.internal.InDoubtException;
 import java.io.ByteArrayInputStream;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the store does with MariaDB and with MySQL, through the drivers of both. */
 abstract class InnoDbFaults extends ServerFaults {
@@ -37,11 +44,31 @@ abstract class InnoDbFaults extends ServerFaults {
     }
 
     @Test
-    void shouldLeaveOnlyOneCommitWaitingForAReplica() throws Exception {
+    void shouldFindAQueryToWhichTheDriverAddsItsTimeLimit() throws Exception {
+        JdbcSource source = new JdbcSource(direct);
+        Duration limit = Duration.ofMinutes(1);
+        try (JdbcConnection first = source.borrow("shop", "any", limit, limit);
+                JdbcConnection second = source.borrow("shop", "any", limit, limit);
+                PreparedStatement query = first.query("SELECT GET_LOCK(DATABASE(), 60)")) {
+            FutureTask<Boolean> waiting = new FutureTask<>(query::execute);
+            try (Connection holder = direct.getConnection()) {
+                holder.createStatement().execute("SELECT GET_LOCK(DATABASE(), 60)");
+                assertThat(second.runsEarlierStatement()).isFalse();
+                new Thread(waiting, "query").start();
+
+                Await.despiteExceptions("the query is found", second::runsEarlierStatement);
+            }
+            assertThat(waiting.get()).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldLeaveOnlyOneCommitWaitingForAReplica(boolean isTraced) throws Exception {
         archive(direct).list("", "");
         try {
             waitForAbsentReplica("AFTER_SYNC");
-            assertLeavesOneCommitWaiting(direct);
+            assertLeavesOneCommitWaiting(isTraced ? traced(direct) : direct);
         } finally {
             TestServer.execute(direct, "SET GLOBAL " + semiSync() + "enabled = OFF");
         }

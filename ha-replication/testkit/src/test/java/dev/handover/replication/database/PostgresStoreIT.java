@@ -9,6 +9,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.handover.Await;
 import dev.handover.FreePort;
 import dev.handover.archive.ArchiveStore;
+import dev.handover.archive.internal.database.DatabaseArchiveStore;
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
 import dev.handover.replication.database.internal.Dialect;
@@ -17,6 +18,7 @@ import dev.handover.replication.database.internal.JdbcSource;
 import dev.handover.replication.database.internal.JdbcStoreTable;
 import dev.handover.replication.database.internal.SqlErrors;
 import dev.handover.replication.register.internal.InDoubtException;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -365,13 +367,15 @@ class PostgresStoreIT {
                     .containsExactly("public");
         }
 
-        @Test
-        void shouldLeaveOnlyOneCommitWaitingForAStandby() throws Exception {
+        @ParameterizedTest
+        @ValueSource(booleans = {false, true})
+        void shouldLeaveOnlyOneCommitWaitingForAStandby(boolean isTraced) throws Exception {
             archive(direct).list("", "");
             TestServer.execute(direct, "GRANT ALL ON handover_archive TO limited");
             try {
                 synchronousStandby("absent");
-                assertLeavesOneCommitWaiting(after(List.of("SET ROLE limited")));
+                DataSource used = after(List.of("SET ROLE limited"));
+                assertLeavesOneCommitWaiting(isTraced ? traced(used) : used);
             } finally {
                 synchronousStandby("");
             }
@@ -397,9 +401,7 @@ class PostgresStoreIT {
             assertThat(rollbacks).isEmpty();
         }
 
-        @Test
-        void shouldWorkBehindPgBouncerInTransactionMode() throws Exception {
-            int port = FreePort.next();
+        private Child startPgBouncer(int port, int sessions) throws IOException {
             Path users = Files.writeString(directory.resolve("users"), "\"test\" \"\"\n");
             Path settings = Files.writeString(
                     directory.resolve("pgbouncer.ini"),
@@ -414,13 +416,68 @@ class PostgresStoreIT {
                             "auth_type = trust",
                             "auth_file = " + users,
                             "pool_mode = transaction",
-                            "default_pool_size = 1",
+                            "default_pool_size = " + sessions,
                             "ignore_startup_parameters = extra_float_digits\n"));
-            try (Child pooler = unprivileged(Program.of("/usr/sbin/pgbouncer", settings.toString()))
-                    .start()) {
-                pooler.awaitLine("process up");
-                PGSimpleDataSource pooled = (PGSimpleDataSource) primary.dataSource(database, "test");
-                pooled.setPortNumbers(new int[] {port});
+            return unprivileged(Program.of("/usr/sbin/pgbouncer", settings.toString()))
+                    .start();
+        }
+
+        private PGSimpleDataSource through(Child pooler, int port) {
+            pooler.awaitLine("process up");
+            PGSimpleDataSource pooled = (PGSimpleDataSource) primary.dataSource(database, "test");
+            pooled.setPortNumbers(new int[] {port});
+            return pooled;
+        }
+
+        @Test
+        void shouldNeitherNeedNorChangeTheRoleOfASessionBehindPgBouncer() throws Exception {
+            String owner = "\"o'w\\n?er;\"";
+            TestServer.execute(direct, "CREATE ROLE " + owner, "GRANT ALL ON SCHEMA public TO " + owner);
+            int port = FreePort.next();
+            try (Child pooler = startPgBouncer(port, 1)) {
+                direct = through(pooler, port);
+                TestServer.execute(direct, "SET ROLE " + owner);
+                try (DatabaseStore store = open(direct);
+                        ArchiveStore archive =
+                                DatabaseArchiveStore.settings(store).store()) {
+                    awaitCount(store);
+                    archive.list("", "");
+                    TestServer.execute(direct, "SET ROLE limited");
+
+                    assertThat(Await.get(count(store, "g/other"))).isOne();
+                    assertThat(upload(archive, "a").get()).isTrue();
+                    assertThat(archive.list("", "").items()).hasSize(1);
+                    assertThat(column("SELECT current_user")).containsExactly("limited");
+                }
+            }
+        }
+
+        @Test
+        void shouldNoticeCommitsThatWaitOrWereCancelledBehindPgBouncer() throws Exception {
+            archive(direct).list("", "");
+            int port = FreePort.next();
+            try (Child pooler = startPgBouncer(port, 4)) {
+                DataSource pooled = traced(through(pooler, port));
+                try {
+                    synchronousStandby("absent");
+                    Future<Boolean> upload = upload(archive(pooled), "a");
+                    Await.until("it has failed", () -> cancelWaits() && upload.isDone());
+                    assertThatThrownBy(upload::get).hasMessageContaining("no synchronous standby");
+
+                    assertLeavesOneCommitWaiting(pooled);
+                } finally {
+                    synchronousStandby("");
+                }
+            }
+        }
+
+        @ParameterizedTest
+        @ValueSource(strings = {"extended", "simple"})
+        void shouldWorkBehindPgBouncerInTransactionMode(String queryMode) throws Exception {
+            int port = FreePort.next();
+            try (Child pooler = startPgBouncer(port, 1)) {
+                PGSimpleDataSource pooled = through(pooler, port);
+                pooled.setProperty(PGProperty.PREFER_QUERY_MODE, queryMode);
                 for (int node = 0; node < 2; node++) {
                     HikariDataSource pool = pool(2);
                     pool.setDataSource(pooled);

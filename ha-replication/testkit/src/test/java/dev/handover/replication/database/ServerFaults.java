@@ -19,6 +19,7 @@ import dev.handover.replication.database.internal.StoreTable;
 import dev.handover.replication.register.RegisterChange.Decision;
 import dev.handover.replication.register.internal.InDoubtException;
 import java.io.ByteArrayInputStream;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
@@ -135,6 +136,28 @@ abstract class ServerFaults {
                     }
                     return result;
                 });
+    }
+
+    /** Returns a data source that puts a comment before each statement, as tracers do. */
+    static DataSource traced(DataSource source) {
+        return traced(DataSource.class, source);
+    }
+
+    private static <T> T traced(Class<T> type, T target) {
+        return type.cast(Proxy.newProxyInstance(
+                ServerFaults.class.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
+                    if (method.getName().equals("prepareStatement")) {
+                        arguments[0] = "/*traceparent='00-1'*/ " + arguments[0];
+                    }
+                    try {
+                        Object result = method.invoke(target, arguments);
+                        return method.getName().equals("getConnection")
+                                ? traced(Connection.class, (Connection) result)
+                                : result;
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                }));
     }
 
     /** Checks that both tables are read and written in their place, over connections that were used like this. */

@@ -198,7 +198,7 @@ public final class JdbcArchiveTable implements ArchiveTable {
             bind(statement, parameters);
             List<T> all = new ArrayList<>();
             boolean isReadOnly = false;
-            try (ResultSet found = statement.executeQuery()) {
+            try (ResultSet found = connection.rows(statement)) {
                 while (found.next()) {
                     all.add(reader.read(found));
                     isReadOnly |= found.getInt("refuses") != 0;

@@ -50,6 +50,8 @@ public final class JdbcConnection implements AutoCloseable {
     private String givenRole = "";
 
     private String role = "";
+    /** Whether a pooler may give each statement another session of PostgreSQL, so that each must set the role. */
+    private boolean sharesSessions;
     /** Whether the server was found to run no change from an earlier connection. */
     private boolean mayChange;
 
@@ -129,7 +131,8 @@ public final class JdbcConnection implements AutoCloseable {
             connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
             restore.push(() -> connection.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED));
         }
-        if (prepareThreshold > 0 && PostgresSession.isDirect(connection)) {
+        sharesSessions = dialect == Dialect.POSTGRESQL && !PostgresSession.isDirect(connection);
+        if (prepareThreshold > 0 && !sharesSessions) {
             PostgresSession.setPrepareThreshold(
                     connection, prepareThreshold); // planning costs as much as a small write
         }
@@ -192,15 +195,26 @@ public final class JdbcConnection implements AutoCloseable {
     }
 
     private void setRole(String next) throws SQLException {
-        if (!next.equals(role)) {
+        if (!next.equals(role) && !sharesSessions) {
             try {
                 text("SELECT set_config('role', ?, false)", next);
             } catch (SQLException e) {
                 abort(); // the application must not get a connection with other rights
                 throw e;
             }
-            role = next;
         }
+        role = next;
+    }
+
+    private String withRole(String sql) {
+        return sharesSessions ? PostgresSession.setLocalRole(role) + "; " + sql : sql;
+    }
+
+    /** Runs a statement that begins with the setting of the role, and skips the result of that. */
+    private static PreparedStatement afterRole(PreparedStatement statement) throws SQLException {
+        statement.execute();
+        statement.getMoreResults();
+        return statement;
     }
 
     private static String lockLimits(long rowSeconds, long tableSeconds) {
@@ -254,9 +268,14 @@ public final class JdbcConnection implements AutoCloseable {
         return hostOf(url);
     }
 
-    /** Prepares a query. */
+    /** Prepares a query, for {@link #rows}. */
     public PreparedStatement query(String sql) throws SQLException {
-        return prepare(own.asQuery(sql), statementSeconds);
+        return prepare(withRole(own.asQuery(sql)), statementSeconds);
+    }
+
+    /** Runs a statement from {@link #query}, and returns its rows. */
+    public ResultSet rows(PreparedStatement query) throws SQLException {
+        return sharesSessions ? afterRole(query).getResultSet() : query.executeQuery();
     }
 
     /**
@@ -266,7 +285,7 @@ public final class JdbcConnection implements AutoCloseable {
      */
     public PreparedStatement change(String sql) throws SQLException {
         String settings = "SET STATEMENT max_statement_time = 0, " + lockLimits(LOCK_SECONDS, LOCK_SECONDS) + " FOR ";
-        return prepare(own.asChange(dialect == Dialect.MARIADB ? settings + sql : sql), 0);
+        return prepare(withRole(own.asChange(dialect == Dialect.MARIADB ? settings + sql : sql)), 0);
     }
 
     private PreparedStatement prepare(String sql, int seconds) throws SQLException {
@@ -288,7 +307,7 @@ public final class JdbcConnection implements AutoCloseable {
         committing = true;
         try {
             own.changeBegins();
-            rows = change.executeUpdate();
+            rows = sharesSessions ? afterRole(change).getUpdateCount() : change.executeUpdate();
             own.changeSucceeded();
         } finally {
             committing = false;

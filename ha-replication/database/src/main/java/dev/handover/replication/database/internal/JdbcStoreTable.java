@@ -145,7 +145,7 @@ public final class JdbcStoreTable implements StoreTable {
                 .add(rows);
         try (PreparedStatement statement = connection.query(sql.text.toString())) {
             sql.bind(statement, dialect);
-            try (ResultSet found = statement.executeQuery()) {
+            try (ResultSet found = connection.rows(statement)) {
                 return snapshot(found);
             }
         } catch (SQLException e) {

@@ -11,20 +11,22 @@ import java.util.concurrent.atomic.AtomicLong;
  * found by a comment, because a pooler hides the ids of sessions. Any thread.
  */
 final class OwnStatements {
-    private final String prefix;
+    private static final String COMMENT = "/* handover ";
+
+    private final String id;
     /** The number of changes that are in progress, or have ended without a result. */
     private final AtomicLong unanswered = new AtomicLong();
 
     OwnStatements(UUID id) {
-        prefix = "/* handover " + HexFormat.of().toHexDigits(id.getLeastSignificantBits());
+        this.id = HexFormat.of().toHexDigits(id.getLeastSignificantBits());
     }
 
     String asQuery(String sql) {
-        return prefix + " reads */ " + sql;
+        return COMMENT + id + " reads */ " + sql;
     }
 
     String asChange(String sql) {
-        return prefix + " writes */ " + sql;
+        return COMMENT + id + " writes */ " + sql;
     }
 
     void changeBegins() {
@@ -37,23 +39,26 @@ final class OwnStatements {
 
     /** Returns whether the server runs a change from another connection. */
     boolean runsChange(JdbcConnection connection) throws SQLException {
-        return unanswered.get() > 0 && connection.dialect() != Dialect.H2 && runs(connection, prefix + " writes");
+        return unanswered.get() > 0 && connection.dialect() != Dialect.H2 && runs(connection, id + " writes");
     }
 
     /** Returns whether the server runs any statement from another connection. H2 is assumed to do so. */
     boolean runsAny(JdbcConnection connection) throws SQLException {
-        return connection.dialect() == Dialect.H2 || runs(connection, prefix);
+        return connection.dialect() == Dialect.H2 || runs(connection, id);
     }
 
-    private static boolean runs(JdbcConnection connection, String comment) throws SQLException {
+    private static boolean runs(JdbcConnection connection, String mark) throws SQLException {
+        // Tracers and MariaDB's driver put text before the comment. The pattern is in parts, so that it does not find
+        // another such query.
         // A user sees its own sessions without further rights, but not while it has set another role.
         String sql = connection.dialect() == Dialect.POSTGRESQL
                 ? "SELECT CASE WHEN set_config('role', 'none', true) <> '' THEN (SELECT count(*) FROM pg_stat_activity"
                         + " WHERE pid <> pg_backend_pid() AND state = 'active'"
-                        + " AND wait_event IS DISTINCT FROM 'ClientRead' AND query LIKE ?) END"
-                : "SELECT COUNT(*) FROM information_schema.processlist WHERE id <> CONNECTION_ID() AND info LIKE ?";
+                        + " AND wait_event IS DISTINCT FROM 'ClientRead' AND query LIKE '% handover ' || ?) END"
+                : "SELECT COUNT(*) FROM information_schema.processlist WHERE id <> CONNECTION_ID()"
+                        + " AND info LIKE CONCAT('% handover ', ?)";
         try {
-            return !connection.text(sql, comment + "%").equals("0");
+            return !connection.text(sql, mark + "%").equals("0");
         } catch (SQLException e) {
             if (!SqlErrors.isRefusal(e)) {
                 throw e;

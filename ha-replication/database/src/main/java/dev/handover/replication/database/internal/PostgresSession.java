@@ -50,6 +50,14 @@ final class PostgresSession {
         }
     }
 
+    /**
+     * Returns a query that sets the role until the transaction ends. The driver sends the statements of one text as one
+     * transaction. {@code SET LOCAL} would log a warning there.
+     */
+    static String setLocalRole(String role) {
+        return "SELECT set_config('role', E'" + role.replace("\\", "\\\\").replace("'", "''") + "', true)";
+    }
+
     private interface DriverCall {
         int on(Class<?> type, Object driver) throws ReflectiveOperationException;
     }

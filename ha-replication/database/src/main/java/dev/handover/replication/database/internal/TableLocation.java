@@ -183,7 +183,7 @@ final class TableLocation {
         try (PreparedStatement statement = connection.query("SELECT 1 FROM " + dialect.qualify(schema, StoreTable.NAME)
                 + " WHERE cluster_name = ? AND " + condition + " LIMIT 1")) {
             dialect.setName(statement, 1, cluster);
-            try (ResultSet row = statement.executeQuery()) {
+            try (ResultSet row = connection.rows(statement)) {
                 return row.next();
             }
         } catch (SQLException e) {
