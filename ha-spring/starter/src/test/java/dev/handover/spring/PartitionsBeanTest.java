@@ -1,6 +1,7 @@
 package dev.handover.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
@@ -13,12 +14,14 @@ import dev.handover.takeover.partition.PartitionStatus;
 import dev.handover.takeover.partition.Partitions;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -27,8 +30,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.support.GenericApplicationContext;
 
 /** The life cycle of a {@link Partitions} bean. */
 @Timeout(60)
@@ -104,6 +109,30 @@ class PartitionsBeanTest {
 
         instances.bean("a", Partitions.class).submit("key", POISON);
         awaitReadiness("a", ReadinessState.REFUSING_TRAFFIC);
+    }
+
+    @Test
+    void shouldCloseAWebApplicationThatIsRefusedForAnotherNumberOfPartitions() {
+        instances.start("a", Instances.beans(Parcels.class), Instances.ONE_VOTER);
+        awaitReadiness("a", ReadinessState.ACCEPTING_TRAFFIC);
+        List<GenericApplicationContext> refused = new ArrayList<>();
+        Consumer<GenericApplicationContext> beans = context -> {
+            refused.add(context);
+            context.registerBean(TomcatServletWebServerFactory.class, () -> {
+                var server = new TomcatServletWebServerFactory(0);
+                server.setAddress(InetAddress.getLoopbackAddress());
+                return server;
+            });
+            context.registerBean(Partitions.class, () -> Partitions.builder(context.getBean(HaNode.class), "parcels", 3)
+                    .stateMachines(partition -> firstByte())
+                    .start());
+        };
+
+        assertThatThrownBy(() ->
+                        instances.start("b", beans, Instances.ONE_VOTER, "--spring.main.web-application-type=servlet"))
+                .hasMessageContainingAll("parcels", "3");
+
+        assertThat(refused).singleElement().matches(context -> !context.isActive(), "is closed");
     }
 
     @Test

@@ -102,12 +102,19 @@ public final class ReadinessGate implements GenericApplicationListener, Disposab
         if (event instanceof AvailabilityChangeEvent<?> change
                 && change.getState() instanceof ReadinessState state
                 && change.getSource() != this) {
+            // Spring also refuses traffic before it closes a context whose start has failed. Joining a group would fail
+            // again then, and an exception from here would leave the web server running.
+            boolean accepts = state == ReadinessState.ACCEPTING_TRAFFIC;
             settle(() -> {
-                begin();
-                wanted = state == ReadinessState.ACCEPTING_TRAFFIC;
+                if (accepts) {
+                    begin();
+                }
+                wanted = accepts;
                 holding = false; // the last event counts, and it was not from this gate
             });
-            watch(); // after the state is published, since probes may be waiting for it
+            if (accepts) {
+                watch(); // after the state is published, since probes may be waiting for it
+            }
         }
     }
 
