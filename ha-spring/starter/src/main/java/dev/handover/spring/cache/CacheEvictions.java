@@ -10,6 +10,7 @@ import dev.handover.shared.SharedTransaction;
 import dev.handover.shared.internal.adapters.SharedAccess;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -22,12 +23,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The evictions of one cache. Each leaves a random stamp in a cache of its own, so that a put which was delayed can see
  * that it is too late. One that fails, or for which the caller cannot wait, is repeated in the background. This
- * instance misses the key meanwhile. All {@linkplain Key.Opaque opaque keys} share one stamp. Any thread.
+ * instance misses the key meanwhile. All {@linkplain Key.Opaque opaque keys} share one stamp, and are recorded
+ * in {@link EvictedKeys}. Any thread.
+ *
+ * <p>Only the stamp of {@link #clear} stops a preview's delayed put of an opaque key. So the eviction of such a key
+ * changes that stamp too, but keeps its first eight bytes, the <em>generation</em>. Clearing begins a new generation,
+ * and so does such an eviction by preview 6, which records no key.
  */
 final class CacheEvictions {
     /** Beyond this many keys, the whole cache is cleared instead. */
@@ -49,6 +56,7 @@ final class CacheEvictions {
     private final String prefix;
 
     private final KeyIndex index;
+    private final EvictedKeys evictedKeys;
     private final FailureLog log;
     private final Executor thread;
     /** Each request has its own object, so that one which arrives during a command is not taken for done. */
@@ -70,6 +78,7 @@ final class CacheEvictions {
         stamps = shared.cache(STAMPS, SharedCacheManager.BYTES, STAMP_BYTES);
         prefix = name + "/";
         index = new KeyIndex(access, map, stamps, prefix, codec);
+        evictedKeys = new EvictedKeys(shared, prefix, codec);
         log = new FailureLog(environment, name, "other instances may still return a value that was evicted");
         thread = environment.newPool("handover-cache-evictions", 1, Duration.ofSeconds(1));
     }
@@ -97,12 +106,41 @@ final class CacheEvictions {
     }
 
     /** What this instance's copy had for a key at some moment. Null stands for no entry. */
-    record Seen(Key key, String name, byte @Nullable [] entry, byte @Nullable [] evicted, byte @Nullable [] cleared) {}
+    record Seen(
+            Key key,
+            String name,
+            byte @Nullable [] entry,
+            byte @Nullable [] evicted,
+            byte @Nullable [] cleared,
+            EvictedKeys.Position position) {}
 
     Seen see(Key key) {
+        EvictedKeys.Position position = key instanceof Key.Opaque ? evictedKeys.end() : EvictedKeys.Position.START;
         String name = nameOf(key);
         return new Seen(
-                key, name, access.peek(map, name), access.peek(stamps, stampOf(key)), access.peek(stamps, prefix));
+                key,
+                name,
+                access.peek(map, name),
+                access.peek(stamps, stampOf(key)),
+                access.peek(stamps, prefix),
+                position);
+    }
+
+    /** Returns what the copy has now if only other keys were written or evicted since; otherwise null. */
+    @Nullable
+    Seen seeAgain(Seen before) {
+        Seen now = see(before.key); // first, so that the records cover all evictions up to its stamps
+        boolean isUntouched = now.name.equals(before.name)
+                && Arrays.equals(now.entry, before.entry)
+                && generation(now.cleared) == generation(before.cleared)
+                && (before.key instanceof Key.Opaque opaque
+                        ? !evictedKeys.mayContain(opaque, before.position)
+                        : Arrays.equals(now.evicted, before.evicted));
+        return isUntouched ? now : null;
+    }
+
+    private static long generation(byte @Nullable [] cleared) {
+        return cleared == null ? 0 : ByteBuffer.wrap(cleared).getLong();
     }
 
     /** Returns a transaction that fails if the key was written or evicted since. */
@@ -161,11 +199,11 @@ final class CacheEvictions {
             if (!(key instanceof Key.Text known)) {
                 return remove(List.of(key));
             }
-            boolean existed = stampAndRemove(shared.transaction(), key)
+            boolean existed = stampAndRemove(shared.transaction(), known)
                     .ifPresent(map, known.text())
                     .commit();
             if (!existed) {
-                stampAndRemove(shared.transaction(), key).commit();
+                stampAndRemove(shared.transaction(), known).commit();
             }
             access.awaitOwnChanges();
             return existed;
@@ -195,24 +233,40 @@ final class CacheEvictions {
         }
     }
 
-    private SharedTransaction stampAndRemove(SharedTransaction transaction, Key key) {
-        transaction.put(stamps, stampOf(key), stamp());
-        // Only the stamp of clear stops a preview's delayed put of an opaque key.
-        return key instanceof Key.Text known
-                ? transaction.remove(map, known.text())
-                : transaction.put(stamps, prefix, stamp());
+    private SharedTransaction stampAndRemove(SharedTransaction transaction, Key.Text key) {
+        return transaction.put(stamps, stampOf(key), stamp()).remove(map, key.text());
+    }
+
+    private void stampOpaque(List<Key.Opaque> keys) {
+        SharedTransaction eviction = recording(keys);
+        byte[] cleared = ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(generation(eviction.get(stamps, prefix)))
+                .putLong(environment.random().nextLong())
+                .array();
+        if (!eviction.put(stamps, prefix, cleared).commit()) {
+            recording(keys).commit(); // another caller has just changed that stamp, which stops the same puts
+        }
+    }
+
+    private SharedTransaction recording(List<Key.Opaque> keys) {
+        byte[] stamp = stamp();
+        SharedTransaction eviction = shared.transaction().put(stamps, stampOf(keys.get(0)), stamp);
+        evictedKeys.add(eviction, keys, stamp);
+        return eviction;
+    }
+
+    private static <K extends Key> List<K> only(Class<K> kind, List<Key> keys) {
+        return keys.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
     /** Returns whether an opaque key had an entry. */
     private boolean remove(List<Key> keys) {
-        inCommands(keys, this::stampAndRemove); // afterwards, this copy has all earlier puts
-        List<Key.Opaque> opaque = keys.stream()
-                .filter(Key.Opaque.class::isInstance)
-                .map(Key.Opaque.class::cast)
-                .toList();
+        inCommands(only(Key.Text.class, keys), this::stampAndRemove);
+        List<Key.Opaque> opaque = only(Key.Opaque.class, keys);
         if (opaque.isEmpty()) {
             return false;
         }
+        inBatches(opaque, this::stampOpaque); // afterwards, this copy has all earlier puts
         KeyIndex.Matches matches = index.matches(opaque);
         removeEntries(matches.equal());
         removeEntries(matches.doubtful());
@@ -224,12 +278,16 @@ final class CacheEvictions {
     }
 
     private <T> void inCommands(List<T> all, BiConsumer<SharedTransaction, T> change) {
-        for (int from = 0; from < all.size(); from += MOST_IN_A_COMMAND) {
+        inBatches(all, batch -> {
             SharedTransaction transaction = shared.transaction();
-            for (T one : all.subList(from, Math.min(all.size(), from + MOST_IN_A_COMMAND))) {
-                change.accept(transaction, one);
-            }
+            batch.forEach(one -> change.accept(transaction, one));
             transaction.commit();
+        });
+    }
+
+    private <T> void inBatches(List<T> all, Consumer<List<T>> command) {
+        for (int from = 0; from < all.size(); from += MOST_IN_A_COMMAND) {
+            command.accept(all.subList(from, Math.min(all.size(), from + MOST_IN_A_COMMAND)));
         }
         access.awaitOwnChanges();
     }

@@ -163,7 +163,7 @@ final class CacheKeys {
         return type + ":" + text.length() + ":" + text;
     }
 
-    private static boolean isOfJdk(Class<?> type) {
+    static boolean isOfJdk(Class<?> type) {
         return type.getName().startsWith("java.");
     }
 

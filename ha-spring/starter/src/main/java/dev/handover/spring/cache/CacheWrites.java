@@ -25,6 +25,9 @@ final class CacheWrites {
     /** Bounds the values for which no caller waits. */
     static final int MOST_PENDING_BYTES = 4 << 20;
 
+    /** A delayed put is repeated if the eviction of another key was faster. */
+    private static final int MOST_ATTEMPTS = 8;
+
     private static final int THREADS = 8;
     private static final int LEAST_COUNTED_BYTES = 4 << 10;
 
@@ -127,8 +130,7 @@ final class CacheWrites {
     void putDelayed(Seen seen, byte[] value, BooleanSupplier mayReplace) {
         Key key = seen.key();
         boolean isKnown = succeeds(false, () -> {
-            if (!commit(evictions.ifStill(seen), key, seen.name(), value)) {
-                access.awaitOwnChanges();
+            if (!commitIfStill(seen, value)) {
                 byte[] other = evictions.peek(key);
                 boolean mayExist = other != null || key instanceof Key.Opaque; // under a key that cannot be read here
                 if (mayExist && !Arrays.equals(other, value) && mayReplace.getAsBoolean()) {
@@ -139,6 +141,18 @@ final class CacheWrites {
         if (!isKnown) {
             evictions.evictLater(key);
         }
+    }
+
+    private boolean commitIfStill(Seen first, byte[] value) {
+        Seen seen = first;
+        for (int attempt = 0; seen != null && attempt < MOST_ATTEMPTS; attempt++) {
+            if (commit(evictions.ifStill(seen), seen.key(), seen.name(), value)) {
+                return true;
+            }
+            access.awaitOwnChanges();
+            seen = evictions.seeAgain(seen);
+        }
+        return false;
     }
 
     /** Returns false, and logs why, if the write has failed or was left out. */

@@ -6,11 +6,13 @@ import dev.handover.shared.SharedMap;
 import dev.handover.shared.internal.adapters.SharedAccess;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -25,6 +27,8 @@ import org.slf4j.Logger;
  */
 final class KeyIndex {
     private static final Logger LOG = Loggers.of(KeyIndex.class);
+    private static final Comparator<Slot> OLDEST_FIRST =
+            Comparator.comparingLong(Slot::version).thenComparing(Slot::name);
 
     /** @param key null if it is not known, so that it may be any */
     private record Slot(String name, long version, Key.@Nullable Opaque key) {}
@@ -33,11 +37,15 @@ final class KeyIndex {
     private final String stampPrefix;
     private final Runnable readEntries;
     private final Runnable readStamps;
-    /** Is searched without the lock, so that hits do not wait for a write. */
-    private final Map<String, Slot> byName = new ConcurrentHashMap<>();
 
     // Guarded by this.
-    private final Map<Key, List<String>> byKey = new HashMap<>();
+    private final StoredHashes storedHashes;
+    private final Map<String, Slot> byName = new HashMap<>();
+    private final Map<Integer, List<Slot>> byHash = new HashMap<>();
+    private final SortedSet<Slot> byAge = new TreeSet<>(OLDEST_FIRST);
+    /** Those that a hash code may not find, because their key is unknown or has {@link StoredHashes}. */
+    private final SortedSet<Slot> unhashed = new TreeSet<>(OLDEST_FIRST);
+
     private long anchorVersion = Long.MAX_VALUE;
     private long previewVersion;
 
@@ -49,6 +57,7 @@ final class KeyIndex {
             Codec<Object> codec) {
         this.codec = codec;
         this.stampPrefix = stampPrefix;
+        storedHashes = new StoredHashes(codec);
         readEntries = access.follow(map, this::entryChanged);
         readStamps = access.follow(stamps, this::stampChanged);
     }
@@ -61,9 +70,20 @@ final class KeyIndex {
     /** Returns the name of the key's entry; null if it has none, or several after concurrent puts. */
     synchronized @Nullable String find(Key.Opaque key) {
         long outdated = update();
-        List<String> names = byKey.getOrDefault(key, List.of());
-        Slot only = names.size() == 1 ? byName.get(names.get(0)) : null;
+        Slot only = null;
+        for (Slot slot : withHashOf(key)) {
+            if (key.equals(slot.key)) {
+                if (only != null) {
+                    return null;
+                }
+                only = slot;
+            }
+        }
         return only != null && only.version > outdated ? only.name : null;
+    }
+
+    private List<Slot> withHashOf(Key.Opaque key) {
+        return byHash.getOrDefault(key.hashCode(), List.of());
     }
 
     /**
@@ -75,27 +95,33 @@ final class KeyIndex {
     record Matches(List<String> equal, List<String> doubtful) {}
 
     Matches matches(List<Key.Opaque> keys) {
-        long outdated = update();
-        List<String> equal = new ArrayList<>();
-        List<Slot> doubtful = new ArrayList<>();
-        for (Slot slot : byName.values()) {
-            if (slot.key == null || slot.version <= outdated) {
-                doubtful.add(slot);
-            } else if (mayEqualAny(slot.key, keys)) {
-                equal.add(slot.name);
+        SortedSet<Slot> doubtful;
+        List<Slot> anyHash;
+        List<List<Slot>> sameHash = new ArrayList<>();
+        synchronized (this) { // keys are compared afterwards, so that hits do not wait for that
+            long outdated = update();
+            doubtful =
+                    new TreeSet<>(outdated == Long.MAX_VALUE ? byAge : byAge.headSet(new Slot("", outdated + 1, null)));
+            anyHash = List.copyOf(unhashed);
+            keys.forEach(key -> sameHash.add(List.copyOf(withHashOf(key))));
+        }
+        SortedSet<Slot> equal = new TreeSet<>(OLDEST_FIRST);
+        for (int i = 0; i < keys.size(); i++) {
+            for (List<Slot> candidates : List.of(sameHash.get(i), anyHash)) {
+                for (Slot slot : candidates) {
+                    if (slot.key == null) {
+                        doubtful.add(slot);
+                    } else if (keys.get(i).mayEqual(slot.key) && !doubtful.contains(slot)) {
+                        equal.add(slot);
+                    }
+                }
             }
         }
-        doubtful.sort(Comparator.comparingLong(Slot::version));
-        return new Matches(equal, doubtful.stream().map(Slot::name).toList());
+        return new Matches(names(equal), names(doubtful));
     }
 
-    private static boolean mayEqualAny(Key.Opaque stored, List<Key.Opaque> keys) {
-        for (Key.Opaque key : keys) {
-            if (key.mayEqual(stored)) {
-                return true;
-            }
-        }
-        return false;
+    private static List<String> names(Collection<Slot> slots) {
+        return slots.stream().map(Slot::name).toList();
     }
 
     /** Returns the version up to which entries are outdated. */
@@ -114,25 +140,43 @@ final class KeyIndex {
     }
 
     private void entryChanged(String name, byte @Nullable [] entry, long version) {
-        Slot before = byName.get(name);
-        if (before != null && before.key != null) {
-            byKey.computeIfPresent(before.key, (key, names) -> names.remove(name) && names.isEmpty() ? null : names);
+        Slot before = byName.remove(name);
+        if (before != null) {
+            remove(before);
         }
         if (entry != null && name.startsWith(EntryFormat.OPAQUE)) {
-            byName.put(name, new Slot(name, version, index(name, entry)));
+            add(new Slot(name, version, keyOf(entry)));
         } else if (entry != null && EntryFormat.isGuessed(name, entry)) {
-            byName.put(name, new Slot(name, version, null));
+            add(new Slot(name, version, null));
             previewVersion = Math.max(previewVersion, version);
-        } else {
-            byName.remove(name);
         }
     }
 
-    private Key.@Nullable Opaque index(String name, byte[] entry) {
+    private void add(Slot slot) {
+        byName.put(slot.name, slot);
+        byAge.add(slot);
+        if (slot.key == null || storedHashes.occurIn(slot.key.object())) {
+            unhashed.add(slot);
+        }
+        if (slot.key != null) {
+            byHash.computeIfAbsent(slot.key.hashCode(), first -> new ArrayList<>(1))
+                    .add(slot);
+        }
+    }
+
+    private void remove(Slot slot) {
+        byAge.remove(slot);
+        unhashed.remove(slot);
+        if (slot.key != null) {
+            byHash.computeIfPresent(
+                    slot.key.hashCode(),
+                    (hash, slots) -> slots.removeIf(one -> one == slot) && slots.isEmpty() ? null : slots);
+        }
+    }
+
+    private Key.@Nullable Opaque keyOf(byte[] entry) {
         try {
-            Key.Opaque key = new Key.Opaque(codec.decode(EntryFormat.key(entry)));
-            byKey.computeIfAbsent(key, first -> new ArrayList<>(1)).add(name);
-            return key;
+            return new Key.Opaque(codec.decode(EntryFormat.key(entry)));
         } catch (IOException | RuntimeException e) {
             LOG.debug("A key of another release cannot be read; the next write removes its entry", e);
             return null;

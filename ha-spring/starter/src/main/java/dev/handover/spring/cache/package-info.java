@@ -1,7 +1,8 @@
 /** Start here: a cache manager for {@code @Cacheable}: {@link dev.handover.spring.cache.SharedCacheManager}. */
 /*
  * `SharedCache` is one cache. `CacheKeys` gives each `Key` of known classes a text, and `KeyIndex` finds the others
- * by their own `equals`. `EntryFormat` has what is stored.
+ * by their own `equals`. `StoredHashes` names the keys that its hash table cannot find, and `EvictedKeys` has those
+ * that were evicted. `EntryFormat` has what is stored.
  * `CacheWrites` and `CacheEvictions` change it, and a `CacheTransaction` delays that until a commit. `FailureLog`
  * reports failures that callers do not see.
  */

@@ -22,6 +22,7 @@ final class KeyStyles {
             (a, b) -> new SimpleKey("page", new Pair(a, b)),
             (a, b) -> Set.of(new Entity(a, b)),
             (a, b) -> List.of(a),
+            (a, b) -> new Prehashed(a, (int) ProcessHandle.current().pid()),
             Plain::new);
 
     static final List<BiFunction<Integer, Integer, Object>> ALL = Stream.concat(
@@ -181,6 +182,41 @@ final class KeyStyles {
         @Override
         public int hashCode() {
             return 31 * id + day.hashCode();
+        }
+    }
+
+    /** Stores the hash code that it had in the process that created it. */
+    static final class Prehashed implements Serializable {
+        private static final long serialVersionUID = 1;
+        final int id;
+        final int hash;
+
+        Prehashed(int id, int process) {
+            this.id = id;
+            hash = 31 * id + process;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Prehashed that && id == that.id;
+        }
+
+        @Override
+        public int hashCode() {
+            return hash;
+        }
+    }
+
+    /** Stores a part of its hash code. */
+    record Salted(int id, long salt) implements Serializable {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Salted that && id == that.id;
+        }
+
+        @Override
+        public int hashCode() {
+            return id + (int) salt;
         }
     }
 

@@ -22,9 +22,13 @@ import java.io.Serializable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,6 +37,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.TransactionDefinition;
@@ -243,6 +248,118 @@ class SharedCacheTest {
         assertThat(other.get(new Pair(3, 4))).isNull();
         assertThat(other.get(new Pair(5, 6), String.class)).isNotEqualTo("older");
         assertThat(other.get(new Pair(8, 7))).isNull();
+    }
+
+    /** Ignores its note. */
+    record Counted(int id, String note) implements Serializable {
+        static final AtomicInteger COMPARISONS = new AtomicInteger();
+
+        @Override
+        public boolean equals(Object other) {
+            COMPARISONS.incrementAndGet();
+            return other instanceof Counted that && id == that.id;
+        }
+
+        @Override
+        public int hashCode() {
+            return id;
+        }
+    }
+
+    @Test
+    void shouldCompareAKeyOnlyWithThoseOfItsHashCode() {
+        for (int id = 0; id < 100; id++) {
+            (id % 2 == 0 ? cache : other).put(new SimpleKey("page", new Counted(id, "")), "value");
+        }
+        Counted.COMPARISONS.set(0);
+
+        cache.put(new SimpleKey("page", new Counted(100, "")), "value");
+        assertThat(cache.evictIfPresent(new SimpleKey("page", new Counted(1, "other bytes"))))
+                .isTrue();
+
+        assertThat(Counted.COMPARISONS).hasValueLessThan(20);
+    }
+
+    @Test
+    void shouldReplaceAndEvictKeysThatHaveStoredTheHashCodeOfAnotherProcess() throws Exception {
+        List<Function<Integer, Object>> styles = List.of(
+                process -> new KeyStyles.Prehashed(1, process),
+                process -> new KeyStyles.Salted(1, process),
+                process -> new SimpleKey("page", List.of(Map.of("a", new KeyStyles.Prehashed(1, process)))));
+        for (Function<Integer, Object> style : styles) {
+            for (Consumer<Object> change : List.<Consumer<Object>>of(other::evict, key -> other.put(key, "newer"))) {
+                cache.put(style.apply(1), "older");
+                assertThat(cache.get(style.apply(1))).isNotNull();
+                change.accept(style.apply(2));
+                settle();
+                assertThat(cache.get(style.apply(1))).isNull();
+            }
+        }
+    }
+
+    /** Returns whether a value is cached although this happens while it is loaded, and then another key is evicted. */
+    private boolean isCachedDespite(Object key, Runnable meanwhile) {
+        cache.get(key, () -> {
+            meanwhile.run();
+            other.evict(new Pair(0, 0));
+            return "loaded";
+        });
+        return "loaded".equals(cache.get(key, String.class));
+    }
+
+    @Test
+    void shouldStoreWhatWasLoadedWhileOtherKeysWereEvicted() {
+        for (Object key : List.of(new Pair(1, 2), new Pair(3, 4), "text")) {
+            assertThat(isCachedDespite(key, () -> cache.evict(new Pair(5, 6))))
+                    .as("%s", key)
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void shouldNotLetTheEvictionOfAnotherKeyHideOneThatMayBeOfTheLoadedKey() {
+        assertThat(isCachedDespite(new Counted(1, ""), () -> {
+                    other.evict(new Counted(1, ""));
+                    IntStream.range(2, 25).forEach(id -> other.evict(new Counted(id, "x".repeat(100_000))));
+                }))
+                .as("its record was dropped")
+                .isFalse();
+        assertThat(isCachedDespite(new Counted(1, ""), () -> other.evict(new Counted(1, "x".repeat(2 << 20)))))
+                .isFalse();
+        assertThat(isCachedDespite(new Pair(1, 2), () -> other.evict(new Pair(2, 1))))
+                .isFalse();
+        assertThat(isCachedDespite(new Pair(1, 2), () -> other.evict(new File("unreadable"))))
+                .isFalse();
+        assertThat(isCachedDespite(new Pair(1, 2), other::clear)).isFalse();
+        assertThat(isCachedDespite(new Pair(1, 2), () -> other.put(new Pair(2, 1), "newer")))
+                .isFalse();
+        assertThat(isCachedDespite(new Entity(1, 0), () -> other.evict(new KeyStyles.Proxy(1))))
+                .isFalse();
+        assertThat(isCachedDespite("text", () -> other.evict("text"))).isFalse();
+        assertThat(isCachedDespite("text", other::clear)).isFalse();
+    }
+
+    @Test
+    void shouldRecordBothOfTwoConcurrentEvictions() {
+        Cache third = manager("node-1").getCache("c");
+        for (List<Cache> callers : List.of(List.of(other, third), List.of(third, other))) {
+            assertThat(isCachedDespite(new Pair(1, 2), () -> {
+                        var concurrent = onThread(() -> callers.get(0).evictIfPresent(new Pair(3, 4)));
+                        callers.get(1).evict(new Pair(2, 1));
+                        environment.join(concurrent);
+                    }))
+                    .isFalse();
+        }
+    }
+
+    @Test
+    void shouldDropADelayedPutAfterAnEvictionOfPreview6() {
+        SharedState preview = SharedState.of(cluster.log("node-1"), cluster.stateMachine("node-1"));
+        var stamps = preview.cache("handover.evictions", SharedCacheManager.BYTES, 1 << 20);
+        byte[] stamp = "123456789".getBytes(ISO_8859_1);
+
+        assertThat(isCachedDespite(new Pair(1, 2), () -> stamps.putAll(Map.of("c/", stamp, "c/~", stamp))))
+                .isFalse();
     }
 
     @Test
