@@ -1,5 +1,6 @@
 package dev.handover.shared;
 
+import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.Role;
@@ -127,9 +128,10 @@ final class LockSupervisor {
                 free(id, owner, "has ended");
             }
         });
-        if (!leads) {
+        Configuration known = status.configuration();
+        if (known == null || !known.isInSync(status.self())) {
             silence.clear();
-        } else if (silence.needsProbe(others, status.epoch(), environment.nanoTime()) && !probing) {
+        } else if (silence.needsProbe(others, environment.nanoTime()) && !probing) {
             probing = true;
             long sentNanos = environment.nanoTime();
             calls.send(new Request.Alive(process))
@@ -149,6 +151,9 @@ final class LockSupervisor {
     private synchronized void probed(boolean written, long sentNanos) {
         probing = false;
         silence.probed(written, sentNanos, environment.nanoTime());
+        if (calls.log().status().role() != Role.LEADER) {
+            return;
+        }
         machine.content().processes().forEach((id, owner) -> {
             if (silence.isSilent(id, owner, sentNanos)) {
                 free(

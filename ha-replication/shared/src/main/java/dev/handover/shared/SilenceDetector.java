@@ -6,9 +6,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides on the leader which owners of locks are silent. Only time during which a sign of life could have been written
- * counts. So the leader writes probes while a sign is overdue, and begins to count again if one fails, if it was paused
- * itself, or if the epoch changes. Not thread-safe.
+ * Decides which owners of locks are silent. Only time during which a sign of life could have been written counts. So a
+ * member writes probes while a sign is overdue, and begins to count again if one fails or stalls, or if it was paused
+ * itself. Every member counts, so that a change of the leader or of the in-sync set loses no time. That is safe because
+ * no replica sees a sign before the owner has sent it, which is when the owner's lease begins. Not thread-safe.
  */
 final class SilenceDetector {
     static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -16,19 +17,17 @@ final class SilenceDetector {
     /** A longer time between two looks, or for a probe, may have hidden a sign of life. */
     private static final long GAP_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** The last sign of life of a process, and when the leader has seen it first. */
+    /** The last sign of life of a process, and when this replica has seen it first. */
     private record Sign(long index, long nanos) {}
 
     private final Map<String, Sign> signs = new HashMap<>();
-    private long epoch;
     private long lookedNanos;
 
-    /** Notes the signs of life that the leader has now. Returns whether a probe is needed. */
-    boolean needsProbe(Trie<Process> processes, long presentEpoch, long nanos) {
-        if (presentEpoch != epoch || nanos - lookedNanos > GAP_NANOS) {
+    /** Notes the signs of life that this replica has now. Returns whether a probe is needed. */
+    boolean needsProbe(Trie<Process> processes, long nanos) {
+        if (nanos - lookedNanos > GAP_NANOS) {
             signs.clear();
         }
-        epoch = presentEpoch;
         lookedNanos = nanos;
         signs.keySet().removeIf(id -> processes.get(id) == null);
         processes.forEach((id, owner) -> {
@@ -53,7 +52,7 @@ final class SilenceDetector {
         return sign != null && sign.index == owner.seen() && sentNanos - sign.nanos >= SILENCE_NANOS;
     }
 
-    /** Forgets everything, because this replica does not lead. */
+    /** Forgets everything, because this replica is not in sync. */
     void clear() {
         signs.clear();
     }

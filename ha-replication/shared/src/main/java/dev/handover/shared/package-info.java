@@ -32,7 +32,7 @@
  *
  * - A lock ends with its process or after 10 s of silence, so the application need not guess how long its work takes. A
  *   paused holder loses the lock without noticing, so resources must check the token.
- * - The leader counts silence only while its own probes are written, and an owner's lease lasts 8 s. So an owner that
+ * - Each member counts silence only while its own probes are written, and an owner's lease lasts 8 s. So an owner that
  *   is cut off gives up first. While the leader's disk is full, `isValid()` is false.
  * - Tokens and message ids are at least the epoch times 2^32 (with two sites: `Turns.firstToken`), so they grow even if
  *   a forced recovery loses the newest ones. One fence cannot take both tokens and epochs.

@@ -14,11 +14,11 @@ class SilenceDetectorTest {
     private final SilenceDetector detector = new SilenceDetector();
 
     /** Returns when the owner is taken for silent; -1 if it is not until the end. */
-    private long run(long fromMillis, long untilMillis, long epoch, LongPredicate writesWork) {
+    private long run(long fromMillis, long untilMillis, LongPredicate writesWork) {
         Trie<Process> processes = Trie.<Process>empty().put("p", OWNER);
         for (long millis = fromMillis; millis < untilMillis; millis += 500) {
             long nanos = millis * MILLI;
-            if (detector.needsProbe(processes, epoch, nanos)) {
+            if (detector.needsProbe(processes, nanos)) {
                 detector.probed(writesWork.test(millis), nanos, nanos + MILLI);
                 if (detector.isSilent("p", OWNER, nanos)) {
                     return millis;
@@ -30,7 +30,7 @@ class SilenceDetectorTest {
 
     @Test
     void shouldWaitTenSeconds() {
-        assertThat(run(0, 60_000, 1, millis -> true)).isEqualTo(10_000);
+        assertThat(run(0, 60_000, millis -> true)).isEqualTo(10_000);
     }
 
     @Test
@@ -38,32 +38,26 @@ class SilenceDetectorTest {
         for (long end = 4000; end < 30_000; end += 500) {
             long refusedUntil = end;
             detector.clear();
-            assertThat(run(0, 60_000, 1, millis -> millis >= refusedUntil)).isBetween(end + 6000, end + 10_000);
+            assertThat(run(0, 60_000, millis -> millis >= refusedUntil)).isBetween(end + 6000, end + 10_000);
         }
     }
 
     @Test
     void shouldBeginAgainAfterAPauseOfTheLeader() {
-        assertThat(run(0, 2000, 1, millis -> true)).isNegative();
-        assertThat(run(20_000, 60_000, 1, millis -> true)).isEqualTo(30_000);
-    }
-
-    @Test
-    void shouldBeginAgainInANewEpoch() {
-        assertThat(run(0, 9000, 1, millis -> true)).isNegative();
-        assertThat(run(9000, 60_000, 2, millis -> true)).isEqualTo(19_000);
+        assertThat(run(0, 2000, millis -> true)).isNegative();
+        assertThat(run(20_000, 60_000, millis -> true)).isEqualTo(30_000);
     }
 
     @Test
     void shouldBeginAgainAfterAProbeThatHasStalled() {
-        assertThat(run(0, 10_000, 1, millis -> true)).isNegative();
+        assertThat(run(0, 10_000, millis -> true)).isNegative();
         detector.probed(true, 10_000 * MILLI, 15_000 * MILLI);
         assertThat(detector.isSilent("p", OWNER, 10_000 * MILLI)).isFalse();
     }
 
     @Test
     void shouldSpareAnOwnerWhoseSignArrivesWithTheProbe() {
-        assertThat(run(0, 10_000, 1, millis -> true)).isNegative();
+        assertThat(run(0, 10_000, millis -> true)).isNegative();
         assertThat(detector.isSilent("p", new Process("b", 8, Trie.empty()), 10_000 * MILLI))
                 .isFalse();
     }
