@@ -69,6 +69,25 @@ final class DisposableMutations {
             NodeMutation.of(
                     "d7-no-check", UnseenRemoval.class, "disposable/StoreLeaseRenewal", "rollback.begin();", ""),
             NodeMutation.of(
+                    "d11-leader-stays",
+                    SplitNetwork.class,
+                    "disposable/StoreLeaseRenewal",
+                    "&& !stepDown.leavesNotice(now)",
+                    ""),
+            NodeMutation.of(
+                    "d11-partners-stay",
+                    SplitNetwork.class,
+                    "MinorityStepDown",
+                    "new Event.GiveWay(true)",
+                    "new Event.GiveWay(false)"),
+            NodeMutation.of(
+                            "d11-gives-way-at-a-loss",
+                            SplitNetwork.class,
+                            "MinorityStepDown",
+                            "|| !isAllStored(stored)",
+                            "")
+                    .and("MinorityStepDown", "longWaitNanos(now) / 2", "Long.MAX_VALUE"),
+            NodeMutation.of(
                     "l1-commit-without-database",
                     LoneInstance.class,
                     "RowWriter",

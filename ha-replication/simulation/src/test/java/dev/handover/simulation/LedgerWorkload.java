@@ -6,6 +6,7 @@ import dev.handover.replication.Consistency;
 import dev.handover.simulation.Instance.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +26,7 @@ final class LedgerWorkload implements Workload {
     private final List<Entry> entries = new ArrayList<>();
 
     private final Map<GroupId, Long> lastBeganNanos = new TreeMap<>();
+    private final Map<Machine, Map<GroupId, Long>> lastBeganOn = new HashMap<>();
     /** Counts down, because the numbers of other mails count up. */
     private long lastNumber;
 
@@ -57,6 +59,9 @@ final class LedgerWorkload implements Workload {
         if (write.succeeded()) {
             entries.add(new Entry(group, number, site, write.beganNanos(), write.endedNanos()));
             lastBeganNanos.merge(group, write.beganNanos(), Math::max);
+            lastBeganOn
+                    .computeIfAbsent(instance.machine, first -> new TreeMap<>())
+                    .put(group, write.beganNanos());
         } else if (!site.follows) {
             failedNanos = Math.max(failedNanos, write.beganNanos());
         }
@@ -83,6 +88,12 @@ final class LedgerWorkload implements Workload {
     /** Returns whether a write was acknowledged that began at this time or later. */
     boolean hasWrittenSince(GroupId group, long nanos) {
         return lastBeganNanos.getOrDefault(group, -1L) >= nanos;
+    }
+
+    /** Returns whether each group has acknowledged a write that began on this machine at this time or later. */
+    boolean hasWrittenAllSince(Machine machine, long nanos) {
+        Map<GroupId, Long> last = lastBeganOn.getOrDefault(machine, Map.of());
+        return world.groups.stream().allMatch(group -> last.getOrDefault(group, -1L) >= nanos);
     }
 
     /** Checks that nothing is lost beyond what new histories have announced. */

@@ -25,6 +25,7 @@ final class PatientJobWorkload implements Workload {
             RollingReplacement.class,
             Scaling.class,
             CutOffInstances.class,
+            SplitNetwork.class,
             LostDatabase.class,
             DatabaseOutage.class);
 

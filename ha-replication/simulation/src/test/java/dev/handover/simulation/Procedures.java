@@ -25,7 +25,8 @@ final class Procedures {
             RollingRestart::new,
             RemovedMember::new,
             DatabaseOutage::new,
-            LostDatabase::new);
+            LostDatabase::new,
+            SplitNetwork::new);
 
     private static final List<Supplier<Procedure>> WITH_DISPOSABLE = List.of(
             NoProcedure::new,
@@ -44,7 +45,8 @@ final class Procedures {
             LoneInstance::new,
             LoneInstance::new,
             WrittenThrough::new,
-            WrittenThrough::new);
+            WrittenThrough::new,
+            SplitNetwork::new);
 
     private static final List<Supplier<Procedure>> WITH_VOTERS = List.of(
             NoProcedure::new,

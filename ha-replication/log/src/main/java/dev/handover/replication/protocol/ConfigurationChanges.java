@@ -78,7 +78,7 @@ final class ConfigurationChanges {
             }
         } else if (policy.mayRemove(gone, group.followers.values(), agent)
                 && quorum.mayChangeTo(remaining, group.configuration.spare())) {
-            gone.forEach(policy::penalise);
+            gone.forEach(policy::removes);
             policy.clearIsolationSuspicion();
             // R7: commits wait for these members until the removal is stored
             propose(remaining, group.configuration.spare(), "removed " + why);

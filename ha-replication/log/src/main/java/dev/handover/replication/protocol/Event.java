@@ -260,6 +260,9 @@ public sealed interface Event {
      */
     record Archived(UUID lineage, List<LogEntry> entries) implements OfDisposable {}
 
+    /** Sets whether the present leadership does without other members, so that the database gets all entries (D11). */
+    record GiveWay(boolean wanted) implements OfDisposable {}
+
     /** The archive has this epoch, which the store has lost. The group is frozen, and continues above it (D7). */
     record LostEpoch(UUID lineage, long epoch) implements OfDisposable {}
 

@@ -64,6 +64,11 @@ final class FailoverCandidate {
                 : state.contact.answering(
                         following.reachableWithout(configuration.leader(), configuration.inSync()),
                         configuration.minInSync());
+        for (ReplicaId member : configuration.inSync()) {
+            if (!following.leaderIsGone() && !inSync.contains(member)) {
+                state.lostNanos.put(member.node(), state.now); // R7: this replica may be the one that is cut off
+            }
+        }
         following.suspect();
         propose(
                 known,

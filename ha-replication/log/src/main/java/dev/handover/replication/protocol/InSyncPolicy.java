@@ -1,10 +1,13 @@
 package dev.handover.replication.protocol;
 
 import dev.handover.Configuration;
+import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +53,12 @@ final class InSyncPolicy {
     /** R29: a member is being stopped, so a standby may take its place without a waiting time. */
     private boolean waivesPenalties;
 
+    /** Fewer than half respond if former members are counted: this leader may be losing one link after another. */
+    private boolean losesLinks;
+
+    /** D11: this leader is to be the only member. */
+    private boolean givesWay;
+
     InSyncPolicy(ReplicaState state) {
         this.state = state;
     }
@@ -62,6 +71,8 @@ final class InSyncPolicy {
         String proof = proofThatGone(follower);
         if (proof != null) {
             return proof;
+        } else if (givesWay) {
+            return "in the smaller part of a split network";
         } else if (follower.resting) { // R21: its node vouches for it
             return null;
         } else if (hurries && isQuiet(follower)) {
@@ -95,10 +106,12 @@ final class InSyncPolicy {
 
     /**
      * Returns how long a silent or stuck member is tolerated. A leader that reaches fewer than half of the members
-     * waits one {@code failureTimeout} longer, because the others take over within that time.
+     * waits one {@code failureTimeout} longer, because the others take over within that time. After a removal,
+     * they need another one, because they may learn of its epoch only when they try.
      */
     private long patienceNanos() {
-        return state.options.patienceNanos() + (inMinority ? state.options.failureTimeoutNanos() : 0);
+        return state.options.patienceNanos()
+                + (losesLinks ? 2 : inMinority ? 1 : 0) * state.options.failureTimeoutNanos();
     }
 
     /**
@@ -124,12 +137,51 @@ final class InSyncPolicy {
             }
         }
         inMinority = members > 2 && 2 * responding < members;
+        losesLinks = !state.lostNanos.isEmpty() && isOutnumbered(configuration, followers, members - responding);
         hurries = awaited
                 && quiet > 0
                 && members - quiet < configuration.commitQuorum() // otherwise nothing waits for them
                 && members > 2
                 && members - quiet >= configuration.minInSync()
                 && 2 * countAnsweredAfter(quietSinceNanos, configuration, followers) > members;
+    }
+
+    /** R7: returns whether more present and former members are silent than replicas respond, this one included. */
+    private boolean isOutnumbered(
+            Configuration configuration, Map<ReplicaId, FollowerProgress> followers, int silentMembers) {
+        Set<NodeId> responding = new TreeSet<>();
+        for (FollowerProgress follower : followers.values()) {
+            if (responds(follower)) {
+                responding.add(follower.id.node());
+            }
+        }
+        long forgetBefore = state.now - MEMORY * state.options.failureTimeoutNanos();
+        // A disposable node may have vanished with its host, and D11 resolves a cut that lasts.
+        state.lostNanos
+                .entrySet()
+                .removeIf(lost -> state.refused.contains(lost.getKey())
+                        || configuration.isRemoved(lost.getKey())
+                        || lost.getValue() < forgetBefore
+                                && (state.storeLease.isRequired() || responding.contains(lost.getKey())));
+        Set<NodeId> absent = new TreeSet<>(state.lostNanos.keySet());
+        absent.removeAll(responding);
+        configuration.inSync().forEach(member -> absent.remove(member.node()));
+        return !absent.isEmpty() && absent.size() + silentMembers > responding.size() + 1;
+    }
+
+    /** Notes that the removal of a member is being proposed. */
+    void removes(FollowerProgress member) {
+        penalise(member);
+        if (proofThatGone(member) == null) {
+            state.lostNanos.put(member.id.node(), state.now);
+        } else {
+            state.lostNanos.remove(member.id.node());
+        }
+    }
+
+    /** D11: sets whether all other members are removed, and none is admitted. */
+    void giveWay(boolean value) {
+        givesWay = value;
     }
 
     /** Returns whether the replica answers and acknowledges what it is sent. */

@@ -514,6 +514,12 @@ final class LeaderRole {
         changeConfiguration();
     }
 
+    /** D11: sets whether this leader is to be the only member. */
+    void giveWay(boolean wanted) {
+        policy.giveWay(wanted);
+        changeConfiguration();
+    }
+
     private void changeConfiguration() {
         if (recovery == null) { // R26: the log is completed before the in-sync set changes
             configurationChanges.propose(drainDeadlineNanos == Long.MAX_VALUE);

@@ -49,6 +49,9 @@ final class ReplicaState {
     /** Nodes whose host has refused a connection since the last one was established. */
     final Set<NodeId> refused = new TreeSet<>();
 
+    /** R7: when this replica has left those of these nodes out of the in-sync set, without proof of their end. */
+    final Map<NodeId, Long> lostNanos = new TreeMap<>();
+
     /** R31: members that cannot use the configuration store. */
     Set<NodeId> withoutStore = Set.of();
 

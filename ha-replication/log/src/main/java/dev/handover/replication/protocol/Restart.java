@@ -37,6 +37,11 @@ final class Restart {
             newHistory(next);
         } else if (event instanceof Event.Inherited inherited) {
             inherited(inherited.lineage(), inherited.written());
+        } else if (event instanceof Event.GiveWay wish) {
+            LeaderRole leading = roles.leading();
+            if (leading != null) {
+                leading.giveWay(wish.wanted());
+            }
         } else if (event instanceof Event.WrittenThrough batch) {
             LeaderRole leading = roles.leading();
             if (leading != null) {

@@ -60,6 +60,28 @@ class RemovalFromInSyncSetTest {
         assertThat(bench.last(Effect.CompareAndSet.class).next().inSync()).containsExactly(A, well);
     }
 
+    @Test
+    void shouldLetTheOthersTakeOverIfItLosesThemOneAfterTheOther() { // R7
+        assertThat(untilSecondIsRemoved(false)).isBetween(1400L, 1450L);
+    }
+
+    @Test
+    void shouldNotWaitForAFormerMemberThatHasEnded() { // R7
+        assertThat(untilSecondIsRemoved(true)).isBetween(400L, 450L);
+    }
+
+    private static long untilSecondIsRemoved(boolean firstHasEnded) {
+        CoreBench bench = CoreBench.leaderOfThree(OPTIONS);
+        untilRemoved(bench, false, B);
+        assertThat(bench.grantCas().inSync()).containsExactly(A, B);
+        bench.persist();
+        bench.step(new Event.PeerDisconnected(C.node()));
+        if (firstHasEnded) {
+            bench.step(new Event.PeerRefused(C.node()));
+        }
+        return untilRemoved(bench, false);
+    }
+
     /**
      * R7: from the first tick without an answer of B and C on, in milliseconds, until the leader proposes an in-sync
      * set; {@code alive} answers.

@@ -79,6 +79,8 @@ public final class Mutant {
             return "protocol.ReadConfirmationTest";
         } else if (mutation.startsWith("r16-lease")) {
             return "protocol.LeaseProtocolTest";
+        } else if (mutation.equals("r7-forgets-lost-members")) {
+            return "protocol.RemovalFromInSyncSetTest";
         } else if (mutation.startsWith("r7-policy")) {
             return "simulator.InSyncStressTest";
         } else if (mutation.equals("r23-waits-on")) { // in a world, the silent preferred one soon counts as lost

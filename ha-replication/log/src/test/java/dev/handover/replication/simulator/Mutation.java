@@ -151,6 +151,13 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "inMinority = members < 0"),
             new Mutation(
                     "R7",
+                    "r7-forgets-lost-members",
+                    "wins as in a pair after it has lost one link after another",
+                    "InSyncPolicy.java",
+                    "losesLinks ? 2 : ",
+                    ""),
+            new Mutation(
+                    "R7",
                     "r7-policy-leads-on",
                     "goes on leading while its own disk does nothing",
                     "internal/state/OwnDisk.java",

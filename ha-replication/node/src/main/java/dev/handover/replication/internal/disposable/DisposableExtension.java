@@ -59,6 +59,7 @@ public final class DisposableExtension implements NodeExtension {
     private final @Nullable ArchiveExtension archive;
     private final TemporaryHome home;
     private final ExecutorService workers;
+    private final NetworkParts parts;
     private final EarlyNotices earlyNotices;
     private final Map<GroupId, OfGroup> groups = new ConcurrentSkipListMap<>();
     private final Map<GroupId, CompletableFuture<Boolean>> lastLogs = new ConcurrentHashMap<>();
@@ -74,12 +75,12 @@ public final class DisposableExtension implements NodeExtension {
         environment = node.environment();
         earlyNotices = new EarlyNotices(node, registers);
         workers = environment.newPool("handover-" + node.self() + "-restart", WORKERS, Duration.ofSeconds(5));
+        parts = new NetworkParts(node, workers);
     }
 
     @Override
     public void start() {
-        Registration looks = environment.timers().every(CHECK_MILLIS, TimeUnit.MILLISECONDS, () -> groups.values()
-                .forEach(OfGroup::advanceLeaseAndRestart));
+        Registration looks = environment.timers().every(CHECK_MILLIS, TimeUnit.MILLISECONDS, this::advance);
         SharedHostWarning sharedHost = new SharedHostWarning();
         Registration hosts = environment
                 .timers()
@@ -93,6 +94,15 @@ public final class DisposableExtension implements NodeExtension {
                 group.advanceLeaseAndRestart();
             }
         });
+    }
+
+    private void advance() {
+        boolean isCutOff = false;
+        for (OfGroup group : groups.values()) {
+            group.advanceLeaseAndRestart();
+            isCutOff |= group.stepDown.isCutOff();
+        }
+        parts.report(isCutOff);
     }
 
     private void warnIfTableIsReplaced() {
@@ -198,6 +208,7 @@ public final class DisposableExtension implements NodeExtension {
     private final class OfGroup implements GroupExtension {
         private final Replica replica;
         private final GroupRegister register;
+        private final MinorityStepDown stepDown;
         private final StoreLeaseRenewal lease;
         private final RestartAttempt attempt;
         private final GroupRestart restart;
@@ -220,8 +231,9 @@ public final class DisposableExtension implements NodeExtension {
             attempt = new RestartAttempt(replica, node.configurationStore(), register);
             WriteThroughRows rows = attempt.loneRows();
             writer = rows == null || archive == null ? null : new RowWriter(replica, rows, archive, attempt.hasState());
+            stepDown = new MinorityStepDown(replica, writer);
             lease = new StoreLeaseRenewal(
-                    replica, register, attempt.durability().loneLeaseNanos());
+                    replica, register, stepDown, attempt.durability().loneLeaseNanos());
             restart = new GroupRestart(replica, register, attempt, workers, earlyNotices);
             closing = new GroupClosing(replica, registers, attempt, archive, writer);
             bound = archive != null && attempt.hasState() ? new LossBound(replica, archive) : null;
@@ -257,6 +269,7 @@ public final class DisposableExtension implements NodeExtension {
             if (stored != null) {
                 attempt.stored(stored);
             }
+            stepDown.read(now, begunNanos);
             lease.read(now, begunNanos, committedNanos);
             restart.read(now);
             if (lastUpload != null) {

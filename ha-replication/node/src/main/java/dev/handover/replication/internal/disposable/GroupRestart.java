@@ -232,10 +232,13 @@ final class GroupRestart {
             LOG.info("{} {}", replica.label(), awaited()); // the absence of a leader, or the rollback, is the warning
             otherGroups.store();
         }
+        boolean defers = !NetworkParts.largerThanThatOf(replica).isEmpty(); // D11: the larger part goes first
+        long turnNanos = defers && !attempt.hasState() ? 2 * CLAIM_NANOS : isFirst ? 0 : CLAIM_NANOS;
+        long loneTurnNanos = defers ? CLAIM_NANOS : isFirst ? 0 : LONE_CLAIM_NANOS;
         // D4: every store lease of the old history has ended
-        if (waited >= waitNanos(now) + (isFirst ? 0 : CLAIM_NANOS)) {
+        if (waited >= waitNanos(now) + turnNanos) {
             work(now, Begins.ALWAYS, nanos);
-        } else if (isLone && waited >= loneWaitNanos(now) + (isFirst ? 0 : LONE_CLAIM_NANOS)) {
+        } else if (isLone && waited >= loneWaitNanos(now) + loneTurnNanos) {
             // L4: the short lease has ended
             work(now, Begins.IF_MARKED, nanos);
         } else if (isFirst && !prepared && lasts) {

@@ -34,6 +34,7 @@ final class StoreLeaseRenewal {
     private final Replica replica;
     private final Environment environment;
     private final GroupRegister register;
+    private final MinorityStepDown stepDown;
     private final RollbackCheck rollback;
     private final long ownLeaseNanos;
     private final long loneLeaseNanos;
@@ -58,7 +59,8 @@ final class StoreLeaseRenewal {
     private boolean frozen;
     private boolean holdsProposals;
 
-    StoreLeaseRenewal(Replica replica, GroupRegister register, long loneLeaseNanos) {
+    StoreLeaseRenewal(Replica replica, GroupRegister register, MinorityStepDown stepDown, long loneLeaseNanos) {
+        this.stepDown = stepDown;
         this.loneLeaseNanos = loneLeaseNanos;
         this.replica = replica;
         this.register = register;
@@ -153,7 +155,7 @@ final class StoreLeaseRenewal {
             readNanos = begunNanos;
             boolean isOwn = stored.configuration().leader().equals(replica.self());
             firstEpoch = isOwn ? 0 : stored.configuration().epoch(); // L4: a successor keeps the lineage
-        } else if (group.notice() != null && now.isMember(replica.self()) && runs()) {
+        } else if (group.notice() != null && now.isMember(replica.self()) && runs() && !stepDown.leavesNotice(now)) {
             register.offer(RestartRules.object(replica.self())); // D3: a running member prevents a new history
         }
         UUID own = replica.lineage();

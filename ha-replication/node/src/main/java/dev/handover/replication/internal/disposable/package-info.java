@@ -1,5 +1,5 @@
 /**
- * Internal: nodes without an id and a data directory of their own, by the rules D1 to D8 of {@code
+ * Internal: nodes without an id and a data directory of their own, by the rules D1 to D11 of {@code
  * docs/internals/protocol.md}. No release promises this package.
  *
  * <p>{@code TemporaryHome} makes the id and the directory, which {@code FileTimeRefresher} keeps from cleaners. {@code
@@ -7,7 +7,7 @@
  * register, {@code StoreLeaseRenewal} keeps a running group alive (D1, D3), {@code GroupRestart} decides when it begins
  * again (D2, D4), and {@code RestartAttempt} does that, with the state that {@code ArchiveFeed} gives to the replica.
  * {@code GroupClosing} has D5, {@code WriteWindow} and {@code LossBound} D6, and {@code RollbackCheck} D7.
- * Write-through has the package {@code writethrough}.
+ * {@code MinorityStepDown} and {@code NetworkParts} have D11. Write-through has the package {@code writethrough}.
  */
 @NullMarked
 package dev.handover.replication.internal.disposable;

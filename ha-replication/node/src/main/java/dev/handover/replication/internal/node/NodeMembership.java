@@ -48,6 +48,7 @@ public final class NodeMembership {
     private static final Logger LOG = Loggers.of(NodeRuntime.class);
 
     private static final long FORGET_SECONDS = 30;
+    private static final int MAX_ATTRIBUTES = 32;
 
     private final NodeRuntime node;
     private final Environment environment;
@@ -65,6 +66,9 @@ public final class NodeMembership {
     private final Set<GroupId> declined = new TreeSet<>();
     /** Groups that are declined until their next join. */
     private final Set<GroupId> stopped = new TreeSet<>();
+
+    /** Attributes that are announced if there is room for them. Guarded by the lock. */
+    private final Map<String, String> hints = new TreeMap<>();
 
     private volatile boolean draining;
     private @Nullable Registration memberWatch;
@@ -142,6 +146,19 @@ public final class NodeMembership {
         }
     }
 
+    /** Announces an attribute if the node has room for another one. An empty value removes it. May block. */
+    public void hint(String name, String value) {
+        lock.lock();
+        try {
+            hints.put(name, value);
+            if (!node.shutdown().hasBegun()) {
+                announce();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     public boolean isDraining() {
         return draining;
     }
@@ -161,6 +178,11 @@ public final class NodeMembership {
             builds.add(replica.calls().checks().responder().build());
         }
         Build.announce(builds, all);
+        hints.forEach((name, value) -> {
+            if (!value.isEmpty() && all.size() < MAX_ATTRIBUTES) {
+                all.put(name, value);
+            }
+        });
         return all;
     }
 

@@ -48,6 +48,11 @@ public final class ReplicaRanks implements SlownessMonitor.Group {
         });
     }
 
+    /** Returns the nodes of the live colour; empty without colours. Any thread. */
+    public Set<NodeId> liveColour() {
+        return liveColour;
+    }
+
     /** Returns the known ranks of the nodes. Any thread. */
     public SortedMap<NodeId, Integer> known() {
         return node.ranks(group(), favoured, replica.standing().leader());
