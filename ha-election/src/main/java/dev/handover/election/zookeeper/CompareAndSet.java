@@ -48,6 +48,9 @@ abstract class CompareAndSet<O> extends ZooKeeperOperation<O> implements AsyncCa
 
     abstract O inDoubt(String cause);
 
+    /** Called with each content that ZooKeeper has confirmed. */
+    void seen(byte[] data, Stat stat) {}
+
     @Override
     void attempt(ZooKeeper zooKeeper) {
         if (inDoubt) {
@@ -91,6 +94,7 @@ abstract class CompareAndSet<O> extends ZooKeeperOperation<O> implements AsyncCa
 
     private void written(ZooKeeper zooKeeper, Code code, @Nullable Stat stat) {
         if (code == Code.OK && stat != null) {
+            seen(content, stat);
             complete(applied(stat.getVersion()));
         } else if (code == Code.BADVERSION || code == Code.NODEEXISTS) {
             resolve(zooKeeper);
@@ -128,6 +132,7 @@ abstract class CompareAndSet<O> extends ZooKeeperOperation<O> implements AsyncCa
         ZooKeeperRequests.syncAndRead(zooKeeper, path, (rc, p, context, data, stat) -> {
             Code code = Code.get(rc);
             if (code == Code.OK) {
+                seen(data == null ? new byte[0] : data, stat);
                 decide(data, stat.getVersion());
             } else if (code == Code.NONODE) {
                 decide(null, NOT_EXISTING);

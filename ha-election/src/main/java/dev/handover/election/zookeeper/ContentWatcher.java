@@ -28,15 +28,21 @@ final class ContentWatcher<T> implements Watcher, Registration {
     private final LatestDelivery<T> delivery;
     private final Registration refreshing;
     private final long delayMillis;
+    private final ZooKeeperOperation.@Nullable Gate gate;
     private volatile long unreadable = -1;
     private volatile long newest;
     private volatile boolean closed;
+
+    // Guarded by this:
+    private @Nullable Stat newestStat;
+    private long lostTransactions;
 
     /**
      * Begins to watch.
      *
      * @param absent passed to the listener when there is no znode; null if the listener is not notified then
      * @param delayMillis time between a change and the read
+     * @param gate repairs a record after a restore of ZooKeeper; null for other znodes
      */
     ContentWatcher(
             ZooKeeperSession session,
@@ -44,7 +50,9 @@ final class ContentWatcher<T> implements Watcher, Registration {
             Decoder<T> decoder,
             @Nullable T absent,
             Consumer<T> listener,
-            long delayMillis) {
+            long delayMillis,
+            ZooKeeperOperation.@Nullable Gate gate) {
+        this.gate = gate;
         this.session = session;
         this.path = path;
         this.decoder = decoder;
@@ -76,21 +84,37 @@ final class ContentWatcher<T> implements Watcher, Registration {
 
     private void read() {
         if (!closed) {
-            session.submit(new Read());
+            session.submit(new Read().behind(gate));
         }
     }
 
     private void found(byte @Nullable [] data, Stat stat) {
         try {
-            T content = decoder.decode(path, data, stat.getVersion());
-            newest = Math.max(newest, stat.getMzxid());
-            delivery.offer(2 * stat.getMzxid(), content);
+            T content = decoder.decode(path, data, stat);
+            delivery.offer(2 * order(stat), content);
         } catch (MalformedContentException e) {
             if (unreadable != stat.getMzxid()) {
                 unreadable = stat.getMzxid();
                 LOG.error("What was read before stays as it was: {}", e.getMessage());
             }
         }
+    }
+
+    /** Returns the place of a content. A restored ZooKeeper uses the numbers of lost transactions again. */
+    private synchronized long order(Stat stat) {
+        Stat last = newestStat;
+        if (gate != null
+                && last != null
+                && stat.getVersion() > last.getVersion()
+                && stat.getMtime() > last.getMtime()) {
+            lostTransactions = Math.max(lostTransactions, newest + 1 - stat.getMzxid());
+        }
+        long order = stat.getMzxid() + lostTransactions;
+        if (order > newest) {
+            newest = order;
+            newestStat = stat;
+        }
+        return order;
     }
 
     /** Reads the content and sets the watch. If nothing is stored yet, the watch is for the creation. */
@@ -135,6 +159,7 @@ final class ContentWatcher<T> implements Watcher, Registration {
                     if (code == Code.OK) {
                         attempt(zooKeeper); // created meanwhile, or the server had lagged behind
                     } else if (code == Code.NONODE) {
+                        decoder.missing(path);
                         delivery.offer(2 * before + 1, absent); // after the last content, before the next
                         awaitCreation(zooKeeper);
                     } else {

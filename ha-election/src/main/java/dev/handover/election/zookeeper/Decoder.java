@@ -13,4 +13,7 @@ interface Decoder<T> {
     default T decode(String path, byte @Nullable [] data, Stat stat) throws MalformedContentException {
         return decode(path, data, stat.getVersion());
     }
+
+    /** Called when a read has confirmed that there is no znode. */
+    default void missing(String path) {}
 }

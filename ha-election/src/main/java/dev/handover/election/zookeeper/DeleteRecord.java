@@ -12,12 +12,14 @@ import org.apache.zookeeper.ZooKeeper;
  */
 final class DeleteRecord extends ZooKeeperOperation<RecordOutcome> {
     private final ZooKeeperSession session;
+    private final KnownRecords known;
     private final String path;
     private final int expectedVersion;
 
-    DeleteRecord(ZooKeeperSession session, String path, int expectedVersion) {
+    DeleteRecord(ZooKeeperSession session, KnownRecords known, String path, int expectedVersion) {
         super("deletion of " + path);
         this.session = session;
+        this.known = known;
         this.path = path;
         this.expectedVersion = expectedVersion;
     }
@@ -48,6 +50,7 @@ final class DeleteRecord extends ZooKeeperOperation<RecordOutcome> {
 
     private void deleted(Code code) {
         if (code == Code.OK || code == Code.NONODE) {
+            known.forget(path);
             complete(new RecordOutcome.Applied(NOT_EXISTING));
         } else {
             retryOrFail(session, code, path);

@@ -28,6 +28,7 @@ final class ReadContent<T> extends ZooKeeperOperation<Optional<T>> {
                     fail(e);
                 }
             } else if (code == Code.NONODE) {
+                decoder.missing(path);
                 complete(Optional.empty());
             } else {
                 retryOrFail(session, code, path);

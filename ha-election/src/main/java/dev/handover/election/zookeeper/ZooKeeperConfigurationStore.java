@@ -202,7 +202,8 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
                 ZooKeeperRequests::configuration,
                 null,
                 listener,
-                READ_AFTER_MILLIS);
+                READ_AFTER_MILLIS,
+                null);
     }
 
     /**

@@ -14,10 +14,16 @@ import org.jspecify.annotations.Nullable;
  * next attempt only after the last one has called {@link ZooKeeperSession#again}.
  */
 abstract class ZooKeeperOperation<T> {
+    /** Runs before each attempt. It then begins the attempt, or reports trouble to the operation. Must not block. */
+    interface Gate {
+        void pass(ZooKeeper zooKeeper, ZooKeeperOperation<?> operation);
+    }
+
     private final String what;
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private volatile String trouble = "there was no connection";
     private volatile @Nullable ScheduledFuture<?> timeout;
+    private volatile @Nullable Gate gate;
 
     /**
      * Creates an operation with a description for error messages, such as {@code "read of /handover/groups/kv/config"}.
@@ -28,6 +34,22 @@ abstract class ZooKeeperOperation<T> {
 
     /** Begins the operation, or continues it after {@link ZooKeeperSession#again}. Must not block. */
     abstract void attempt(ZooKeeper zooKeeper);
+
+    /** Sets the gate. Call it before the operation is submitted. */
+    final ZooKeeperOperation<T> behind(@Nullable Gate value) {
+        gate = value;
+        return this;
+    }
+
+    /** Makes an attempt, after the gate if there is one. */
+    final void passAndAttempt(ZooKeeper zooKeeper) {
+        Gate first = gate;
+        if (first == null) {
+            attempt(zooKeeper);
+        } else {
+            first.pass(zooKeeper, this);
+        }
+    }
 
     /** Completes the result when there was no answer in time. */
     void unanswered(String cause) {

@@ -18,6 +18,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.curator.CuratorZookeeperClient;
 import org.apache.curator.ensemble.fixed.FixedEnsembleProvider;
@@ -56,6 +57,7 @@ final class ZooKeeperSession implements AutoCloseable {
     private final Queue<ZooKeeperOperation<?>> parked = new ConcurrentLinkedQueue<>();
     private final List<Runnable> refreshers = new CopyOnWriteArrayList<>();
     private final List<LatestDelivery<Reachability>> reachabilityListeners = new CopyOnWriteArrayList<>();
+    private final AtomicLong connections = new AtomicLong();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final CountDownLatch closing = new CountDownLatch(1);
     private volatile @Nullable Thread timerThread;
@@ -197,6 +199,11 @@ final class ZooKeeperSession implements AutoCloseable {
         };
     }
 
+    /** Returns a number that is different for each connection. */
+    long connections() {
+        return connections.get();
+    }
+
     /** Returns the access list of znodes that are created. */
     List<ACL> acl() {
         return access.acl();
@@ -274,7 +281,7 @@ final class ZooKeeperSession implements AutoCloseable {
             return;
         }
         try {
-            operation.attempt(zooKeeper);
+            operation.passAndAttempt(zooKeeper);
         } catch (RuntimeException e) {
             operation.fail(e);
         }
@@ -314,6 +321,7 @@ final class ZooKeeperSession implements AutoCloseable {
                 return;
             }
             wasFirst = changes++ == 0;
+            connections.incrementAndGet();
             connected = state == KeeperState.SyncConnected ? from.handle() : null;
             if (connected != null) {
                 found = "";
