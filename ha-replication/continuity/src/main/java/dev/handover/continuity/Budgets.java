@@ -112,9 +112,9 @@ final class Budgets implements AutoCloseable {
         isDisposable = true;
     }
 
-    /** Counts the minutes for which this process has waited for its first leader as bad, once for all groups. */
+    /** Counts the minutes of the outage in which this process has started as bad, once for all groups. */
     synchronized void startedInOutage(Duration time) {
-        outageMinutes = Math.max(outageMinutes, time.toMinutes() + 1);
+        outageMinutes = Math.max(outageMinutes, Math.min(time.toMinutes() + 1, TimeUnit.DAYS.toMinutes(30)));
     }
 
     /** Returns a budget of calls, which is created unless it exists. */

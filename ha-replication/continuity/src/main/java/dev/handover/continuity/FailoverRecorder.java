@@ -79,6 +79,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
     private final PendingObservations observations = new PendingObservations();
     private final AvailabilityProbe reads;
     private volatile Function<GroupId, @Nullable CompletableFuture<?>> reader = group -> null;
+    private volatile @Nullable Function<NodeId, CompletableFuture<Duration>> silence;
     private final CoalescingTimer look;
     private final SharedRecord<AuditTrail> trail;
     private final IncidentReporter incidents;
@@ -167,6 +168,11 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         incidents.disposable();
         budgets.disposable();
         profiles.part(ClusterFacts.DISPOSABLE, () -> "true");
+    }
+
+    /** Sets the source of the time since a node's last sign of life in the store. Call it before {@link #start}. */
+    public void silenceFrom(Function<NodeId, CompletableFuture<Duration>> source) {
+        silence = source;
     }
 
     /** Sets the clock that this node compares with those of the others. Call it before {@link #start}. */
@@ -266,7 +272,10 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
             }
         } else if (event instanceof HaEvent.ConfigurationChanged changed) {
             evidence.changed(event.group(), changed.configuration());
-            history(event.group()).joined(now);
+            if (history(event.group()).joined(now)) {
+                findLastSignOfLife(
+                        history(event.group()), changed.configuration().leader().node());
+            }
             history(event.group())
                     .leads(
                             changed.configuration().epoch(),
@@ -294,6 +303,21 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
             look.schedule(LeaderHistory.OWN_DELAY_NANOS);
         }
         incidents.happened(event, now);
+    }
+
+    /** Asks at once, because the store may have forgotten the leader by the time that the group continues. */
+    private void findLastSignOfLife(LeaderHistory history, NodeId leader) {
+        Function<NodeId, CompletableFuture<Duration>> source = silence;
+        if (source == null || leader.equals(self) || peers.hasMet(leader)) {
+            return;
+        }
+        source.apply(leader).whenComplete((age, failure) -> {
+            if (failure == null) {
+                history.lastAlive(leader, environment.nanoTime() - age.toNanos());
+            } else {
+                LOG.debug("[{}] measures an outage of {} only from its own start", self, leader, failure);
+            }
+        });
     }
 
     /** Reports that the process was paused for the given time, until now. */

@@ -22,6 +22,11 @@ public record EpochStart(Identity identity, long index, long knownIndex, String 
         return reason.startsWith(HAND_OVER) || reason.startsWith(FAILOVER);
     }
 
+    /** Returns whether a tool has stored a configuration with this reason for a disposable group. */
+    static boolean isRestore(String reason) {
+        return reason.startsWith("restored from the archive");
+    }
+
     /** Returns whether this site has begun to lead after a planned switch, which is no failure. */
     boolean isSiteSwitch() {
         return reason.startsWith("site switch");

@@ -62,6 +62,12 @@ public final class LeaderHistory {
     /** When this process first learned of a configuration of the group. */
     private @Nullable Long joinedNanos;
 
+    /** The last sign of life of the leader that this process has found at that time. */
+    private Map<NodeId, Long> aliveNanos = Map.of();
+
+    /** The epoch in which a tool has restored the group. Its leader has never run. */
+    private @Nullable Long restoredEpoch;
+
     /** @param disposable whether the nodes of the group are disposable */
     public LeaderHistory(GroupId group, NodeId self, boolean disposable) {
         this.disposable = disposable;
@@ -80,16 +86,26 @@ public final class LeaderHistory {
     /** Adds the leader according to a configuration. */
     public synchronized void leads(long epoch, NodeId leader, String reason) {
         leaders.put(epoch, new LeaderSeen(leader, EpochStart.changesLeader(reason)));
+        if (EpochStart.isRestore(reason)) {
+            restoredEpoch = epoch;
+        }
         if (leaders.size() > MAX_KEPT) {
             leaders.pollFirstEntry();
         }
     }
 
-    /** Notes that this process knows the group at this time. */
-    public synchronized void joined(long nanos) {
-        if (joinedNanos == null) {
-            joinedNanos = nanos;
+    /** Notes that this process knows the group at this time. Returns whether it is the first time. */
+    public synchronized boolean joined(long nanos) {
+        if (joinedNanos != null) {
+            return false;
         }
+        joinedNanos = nanos;
+        return true;
+    }
+
+    /** Adds the last sign of life of the first leader, which may be from before this process has started. */
+    public synchronized void lastAlive(NodeId leader, long nanos) {
+        aliveNanos = Map.of(leader, nanos);
     }
 
     /** Adds a step of this node towards the leadership. */
@@ -157,17 +173,19 @@ public final class LeaderHistory {
     private @Nullable NodeId leaderBefore(EpochStart led, @Nullable EpochStart previous) {
         Map.Entry<Long, LeaderSeen> replaced = leaders.lowerEntry(led.identity().epoch());
         if (led.isRestart() && replaced != null) {
-            return replaced.getValue().node();
+            return replaced.getKey().equals(restoredEpoch)
+                    ? null
+                    : replaced.getValue().node();
         }
         return led.from() != null ? led.from() : previous == null ? null : leader(previous, led);
     }
 
-    /** Returns since when this process has waited for a restart; null if it has not. The outage may be older. */
+    /** Returns when the outage before a restart began; null if this process has not waited for one. */
     private @Nullable Long awaitedSinceNanos(EpochStart led, NodeId from, PeerConnections peers) {
         if (!led.isRestart() || leaders.lowerKey(led.identity().epoch()) == null || peers.isConnected(from)) {
             return null;
         }
-        return peers.hasMet(from) ? peers.lostNanos(from) : joinedNanos;
+        return peers.hasMet(from) ? peers.lostNanos(from) : aliveNanos.getOrDefault(from, joinedNanos);
     }
 
     private boolean keptLeader(long fromEpoch, long toEpoch) {

@@ -108,4 +108,19 @@ class LeaderHistoryTest {
             assertThat(restart.mayHaveLostWrites()).isTrue();
         });
     }
+
+    @Test
+    void shouldNotTakeARestoreForAKilledLeader() {
+        String reason = "restarted with the state of 2027-01-04T08:00:00Z";
+        history.joined(0);
+        history.leads(6, NodeId.of("restore"), "restored from the archive; nothing is lost");
+        history.leads(7, B, reason);
+        history.led(new EpochStart(new Failover.Identity(GROUP, 7, 45_000), 10, 9, reason, 45_000 * MILLI));
+        AvailabilityFile file = new AvailabilityFile(Environment.SYSTEM, B, directory);
+        AvailabilityProbe reads = new AvailabilityProbe(Environment.SYSTEM, group -> null, Duration.ofSeconds(1), file);
+        List<Failover> due = new ArrayList<>();
+        history.collect(AuditTrail.begin(0), new PeerConnections(), reads, 50_000 * MILLI, due);
+
+        assertThat(due).isEmpty();
+    }
 }

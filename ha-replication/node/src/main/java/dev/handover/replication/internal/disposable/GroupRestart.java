@@ -326,7 +326,9 @@ final class GroupRestart {
         long left = Math.max(0, waitNanos(now) - (environment.nanoTime() - learnedNanos));
         return (now.group().isFrozen()
                         ? "The database has lost changes of the group's configuration"
-                        : "No in-sync replica answers; all were killed, or are cut off")
+                        : RestartAttempt.isRestored(now)
+                                ? "ha-admin has restored the group from its archive"
+                                : "No in-sync replica answers; all were killed, or are cut off")
                 + ". The group continues by itself from its most recent copy in about "
                 + (TimeUnit.NANOSECONDS.toSeconds(left) + 1) + " s, when no earlier leader can still serve";
     }

@@ -6,6 +6,7 @@ import dev.handover.archive.ArchivedState;
 import dev.handover.archive.internal.database.WriteThroughRows;
 import dev.handover.archive.internal.database.WriteThroughRows.Mark;
 import dev.handover.archive.internal.format.HistoryLink;
+import dev.handover.archive.internal.restore.HistoryWriter;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.event.HaEvent;
 import dev.handover.internal.Environment;
@@ -93,7 +94,7 @@ final class RestartAttempt {
     private record Archived(@Nullable Prefix root, @Nullable Prefix inTable) {}
 
     /** What an attempt would announce that leaves this lineage. */
-    private record Report(UUID left, long index, Instant restoredTo, Instant since, boolean rolledBack) {}
+    private record Report(UUID left, long index, Instant restoredTo, Instant since, String cause) {}
 
     RestartAttempt(Replica replica, ConfigurationStore store, GroupRegister register) {
         this.replica = replica;
@@ -289,25 +290,20 @@ final class RestartAttempt {
             return null;
         }
         Configuration stored = seen.configuration();
-        ArchivedState found = stored == null ? null : find(place, new Prefix(stored.lineage(), Long.MAX_VALUE));
-        Prefix inherited = seen.group().archived();
-        if (inherited != null && (found == null || found.index() < inherited.index())) {
-            return later(found, find(place, inherited)); // the present history was not archived completely
-        }
-        return found;
-    }
-
-    private static @Nullable ArchivedState later(@Nullable ArchivedState one, @Nullable ArchivedState other) {
-        return other != null && (one == null || other.index() > one.index()) ? other : one;
-    }
-
-    private @Nullable ArchivedState find(ArchiveSettings place, Prefix wanted) throws IOException {
         try {
-            return ArchivedState.newest(place, replica.group(), wanted.lineage(), wanted.index());
+            return ArchivedState.toContinue(
+                    place,
+                    replica.group(),
+                    stored == null ? null : stored.lineage(),
+                    seen.group().archived());
         } catch (IOException e) {
             throw new IOException(
                     "the archive " + place.store().location() + " cannot be listed: " + IoErrors.reason(e), e);
         }
+    }
+
+    private static @Nullable ArchivedState later(@Nullable ArchivedState one, @Nullable ArchivedState other) {
+        return other != null && (one == null || other.index() > one.index()) ? other : one;
     }
 
     /** An empty archive is right only for a group that was killed in its first seconds. */
@@ -373,7 +369,7 @@ final class RestartAttempt {
                 known.leaseNanos(),
                 known.removed());
         if (restoredTo != null) {
-            report = new Report(known.lineage(), index, restoredTo, since, group.isFrozen() || lostEpoch > 0);
+            report = new Report(known.lineage(), index, restoredTo, since, cause(seen, lostEpoch));
         }
         if (isComplete && reached != null && loneRows != null) { // L4: it may end before it has stored its own mark
             ArchiveFeed.await(environment, loneRows.markProposal(next, reached).get());
@@ -415,10 +411,22 @@ final class RestartAttempt {
                 loss.index,
                 loss.restoredTo,
                 loss.since,
-                loss.rolledBack
-                        ? "the database was restored from an older state"
-                        : "all in-sync replicas were killed or cut off,"
-                                + " or have stopped before the archive had all changes");
+                loss.cause);
+    }
+
+    private static String cause(State seen, long lostEpoch) {
+        if (seen.group().isFrozen() || lostEpoch > 0) {
+            return "the database was restored from an older state";
+        }
+        return isRestored(seen)
+                ? "ha-admin has restored the group from its archive"
+                : "all in-sync replicas were killed or cut off, or have stopped before the archive had all changes";
+    }
+
+    /** D10: returns whether a tool has written the group's history, and no replica has led it yet. */
+    static boolean isRestored(State seen) {
+        Configuration stored = seen.configuration();
+        return stored != null && stored.leader().node().equals(HistoryWriter.NODE);
     }
 
     /**

@@ -9,6 +9,8 @@ import dev.handover.continuity.EvidenceScope;
 import dev.handover.continuity.FailoverRecorder;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.database.DatabaseStore;
+import dev.handover.replication.database.internal.LastRenewal;
 import dev.handover.replication.internal.context.GroupExtension;
 import dev.handover.replication.internal.node.NodeExtension;
 import dev.handover.replication.internal.node.NodeRuntime;
@@ -74,6 +76,9 @@ public final class ContinuityExtension implements NodeExtension {
     @Override
     public void start() {
         if (node.options().recordsFailovers()) {
+            if (node.options().isDisposable() && node.configurationStore() instanceof DatabaseStore database) {
+                recorder.silenceFrom(leader -> LastRenewal.age(database.registers(), leader));
+            }
             node.events().subscribe(recorder);
             recorder.notBefore(node.started());
             recorder.clock(node::wallClockMillis);
