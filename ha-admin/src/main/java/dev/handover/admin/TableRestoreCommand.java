@@ -155,6 +155,7 @@ final class TableRestoreCommand {
                         : " They first wait for the store lease and a margin, because no orderly stop is recorded.")
                 + (steps.stream().allMatch(step -> step.plan().replaced().isEmpty())
                         ? ""
-                        : " To undo this, run 'archive restore --store " + keptIn + "' with each --group.");
+                        : " To undo this within " + ReplacedStates.RETENTION.toDays()
+                                + " days, run 'archive restore --store " + keptIn + "' with each --group.");
     }
 }

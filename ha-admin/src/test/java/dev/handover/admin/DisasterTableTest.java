@@ -10,6 +10,7 @@ import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.ArchiveStores;
 import dev.handover.archive.rehearsal.Rehearsal;
+import dev.handover.event.HaEvent;
 import dev.handover.harness.PostgresServer;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;
@@ -33,6 +34,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Properties;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -70,6 +72,7 @@ class DisasterTableTest {
     private Instant time = Instant.EPOCH;
     private HaNode node;
     private boolean writesThrough;
+    private boolean keepsTable = true;
 
     @BeforeAll
     static void startServer(@TempDir Path files) throws IOException {
@@ -150,7 +153,12 @@ class DisasterTableTest {
 
         type(LOST, "yes", Admin.OK);
         assertThat(type(LOST, "yes", Admin.REFUSED)).contains("no recovery is needed");
-        SharedState recovered = start();
+        List<HaEvent> events = new CopyOnWriteArrayList<>();
+        startNode().events().subscribe(events::add);
+        SharedState recovered = SharedState.join(node);
+        Await.until("the restore is named as the cause", () -> events.stream()
+                .anyMatch(event -> event instanceof HaEvent.HistoryRestarted restart
+                        && restart.cause().contains("ha-admin has restored")));
         assertThat(recovered.map("prices").get("tea")).isEqualTo("3");
         assertThat(recovered.lock("bills", Await.LIMIT).token()).isGreaterThan(token);
     }
@@ -165,6 +173,13 @@ class DisasterTableTest {
                     .directory(directory)
                     .live(live);
             assertThat(rehearsal.run().lossUnknown()).isEmpty();
+            try (Connection connection = source().getConnection();
+                    Statement statement = connection.createStatement()) {
+                // fails if the rehearsal has left a row
+                statement.execute(
+                        "ALTER TABLE handover_archive ADD CONSTRAINT no_room CHECK (name NOT LIKE '%rehearsal%')");
+            }
+            assertThatThrownBy(rehearsal::run).hasMessageContaining("no_room");
 
             stop();
             time = Instant.now();
@@ -172,6 +187,19 @@ class DisasterTableTest {
             backup = "file:" + Files.createDirectory(directory.resolve("elsewhere"));
             start().map("prices").put("tea", "4");
             assertThatThrownBy(rehearsal::run).hasMessageContaining("nothing of the present history");
+        }
+    }
+
+    @Test
+    void shouldFailTheRehearsalOfAnArchiveThatReplacesTheTable() throws Exception {
+        keepsTable = false;
+        start().map("prices").put("tea", "3");
+        awaitArchive();
+        try (ArchiveStore archive = ArchiveStores.open(backup);
+                DatabaseStore live = new DatabaseStore(source(), "orders")) {
+            assertThatThrownBy(Rehearsal.of(archive, SHARED, SharedState::stateMachine)
+                            .live(live)::run)
+                    .hasMessageContaining("beside-table=true");
         }
     }
 
@@ -218,7 +246,7 @@ class DisasterTableTest {
                 .database(source(), "orders")
                 .storeLease(Duration.ofSeconds(5))
                 .archive(ArchiveSettings.of(ArchiveStores.open(backup)))
-                .archiveBesideTable(true)
+                .archiveBesideTable(keepsTable)
                 .writeThrough(writesThrough)
                 .transport(NettyTransport.listen("127.0.0.1", 0))
                 .storage(new StorageOptions(1 << 20, 0))

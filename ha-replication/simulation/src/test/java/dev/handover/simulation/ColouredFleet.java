@@ -1,6 +1,7 @@
 package dev.handover.simulation;
 
 import dev.handover.NodeId;
+import dev.handover.continuity.Targets;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.storage.StorageOptions;
 import dev.handover.takeover.bluegreen.BlueGreen;
@@ -43,10 +44,11 @@ final class ColouredFleet implements AutoCloseable {
     final Simulator simulator;
     final List<Pod> pods = new ArrayList<>();
     boolean hasTraffic = true;
+    Targets targets = Targets.NONE;
 
     private final Store store;
     private final SimulatedNetwork network;
-    private final SimulatedDatabase database;
+    final SimulatedDatabase database;
     private final Map<String, SimulatedDisk> disks = new HashMap<>();
     private int started;
 
@@ -77,6 +79,7 @@ final class ColouredFleet implements AutoCloseable {
         network.switchOn(name);
         return builder.transport(network.transport(process, name, Machine.PORT))
                 .failureTimeout(Duration.ofSeconds(3))
+                .continuityTargets(targets)
                 .storage(new StorageOptions(64 << 10, 0))
                 .start();
     }
@@ -86,7 +89,7 @@ final class ColouredFleet implements AutoCloseable {
         BlueGreen service;
         private final SimulatedProcess process;
         private final TrafficMonitor traffic = new TrafficMonitor();
-        private HaNode node;
+        HaNode node;
 
         private Pod(String name, Build build) {
             this.build = build;

@@ -5,12 +5,13 @@ import dev.handover.NodeId;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.FileArchiveStore;
 import dev.handover.archive.Restore;
 import dev.handover.archive.RestoreHistory;
 import dev.handover.archive.RestorePlan;
 import dev.handover.archive.RestoreProgress;
 import dev.handover.archive.RestoreRefusedException;
+import dev.handover.archive.internal.database.DatabaseArchiveStore;
+import dev.handover.archive.internal.database.ReplacedStates;
 import dev.handover.archive.internal.restore.RestoredHistory;
 import dev.handover.archive.internal.restore.WantedState;
 import dev.handover.continuity.Continuity;
@@ -23,8 +24,10 @@ import dev.handover.replication.Consistency;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
+import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.register.internal.GroupKind;
 import dev.handover.shared.SharedCleanup;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,6 +117,7 @@ public final class Rehearsal {
     /**
      * Sets the configuration store of the live group. It is used to ask the group's leader what was acknowledged, and
      * to record the result as a {@linkplain Continuity proof of continuity}. Without it, the loss (RPO) is not known.
+     * For disposable instances, the state is also copied into their database, as in a real restore, and removed again.
      */
     public Rehearsal live(ConfigurationStore value) {
         live = value;
@@ -177,8 +181,7 @@ public final class Rehearsal {
         long begun = environment.nanoTime();
         // The group is asked after the newest state was found: what is acknowledged but not archived by then would be
         // lost.
-        ConfigurationStore store = live;
-        Restored newest = store != null && isDisposable(store)
+        Restored newest = live instanceof DatabaseStore store && isDisposable(store)
                 ? restoreDisposable(store, asked::ask)
                 : restore(archive, choice, asked::ask);
         Duration recovery = Duration.ofNanos(newest.servedNanos - begun).minus(asked.waited());
@@ -303,30 +306,31 @@ public final class Rehearsal {
         }
     }
 
-    private boolean isDisposable(ConfigurationStore store) {
-        try {
-            return answer(GroupKind.isDisposable(store, group), Duration.ofSeconds(10), "the configuration store");
-        } catch (IOException e) {
-            LOG.warn("Group {} is rehearsed as one with data directories: {}", group, e.getMessage());
-            return false;
-        }
+    private boolean isDisposable(ConfigurationStore store) throws IOException {
+        return answer(GroupKind.isDisposable(store, group), Duration.ofSeconds(10), "the database");
     }
 
-    /** Chooses and writes the new history as {@code ha-admin} does, with a directory in place of the table. */
-    private Restored restoreDisposable(ConfigurationStore store, Runnable found)
+    /** Chooses and writes the new history as {@code ha-admin} does, into a scratch folder of the table. */
+    @SuppressWarnings("try") // the removal only has to be closed
+    private Restored restoreDisposable(DatabaseStore store, Runnable found)
             throws IOException, RestoreRefusedException {
         RestorePlan plan =
                 WantedState.newest(ArchiveSettings.of(archive).withKeys(keys)).plan(group, store);
         found.run();
-        Path temporary = createPrivateDirectory(parent());
-        try (ArchiveStore scratch = FileArchiveStore.open(temporary)) {
-            RestoredHistory.write(
-                    plan, plan.firstEpoch().epoch(), scratch, new SharedCleanup(), environment(), progress);
-            Restored started = restore(scratch, restore -> restore.keys(ArchiveKeys.none()), () -> {});
-            return new Restored(
-                    plan.lineage(), plan.loss().index(), plan.loss().time(), started.servedNanos, started.digest);
-        } finally {
-            delete(temporary);
+        try (ArchiveStore table = new DatabaseArchiveStore(store.registers().source(), store.cluster(), false)) {
+            if (table.list(group + "/", "").items().isEmpty()) {
+                throw new IOException("the instances would not start from a restore, because they do not archive group "
+                        + group + " in the database. Set handover.archive.beside-table=true on them");
+            }
+            ReplacedStates scratch =
+                    new ReplacedStates(table, "rehearsal-" + environment().randomUuid());
+            try (Closeable removal = scratch.asScratch()) {
+                RestoredHistory.write(
+                        plan, plan.firstEpoch().epoch(), scratch, new SharedCleanup(), environment(), progress);
+                Restored started = restore(scratch, restore -> restore.keys(ArchiveKeys.none()), () -> {});
+                return new Restored(
+                        plan.lineage(), plan.loss().index(), plan.loss().time(), started.servedNanos, started.digest);
+            }
         }
     }
 

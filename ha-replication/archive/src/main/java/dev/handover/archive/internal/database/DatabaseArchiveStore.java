@@ -57,6 +57,7 @@ public final class DatabaseArchiveStore implements NewestStateStore, Environment
     private final Set<String> unconfirmed = new LinkedHashSet<>();
 
     private volatile @Nullable Registration reachability;
+    private volatile long nextExpiryNanos;
 
     /** Creates the store, which connects for its first statement, and creates its table if that is missing. */
     public DatabaseArchiveStore(DataSource dataSource, String cluster) {
@@ -67,6 +68,7 @@ public final class DatabaseArchiveStore implements NewestStateStore, Environment
     public DatabaseArchiveStore(JdbcSource source, String cluster, boolean readsStandbys) {
         DataSource dataSource = source.dataSource();
         environment = Environment.ofHolder(dataSource);
+        nextExpiryNanos = environment.nanoTime();
         this.cluster = cluster;
         connection = new ArchiveConnection(
                 environment, JdbcArchiveTable.source(source, readsStandbys), new ConnectionLife(dataSource), cluster);
@@ -253,6 +255,10 @@ public final class DatabaseArchiveStore implements NewestStateStore, Environment
             } else {
                 deleteParts(left.upload(), left.lastPart());
             }
+        }
+        if (environment.nanoTime() - nextExpiryNanos >= 0) {
+            ExpiringFolders.removeExpired(this);
+            nextExpiryNanos = environment.nanoTime() + TimeUnit.HOURS.toNanos(1);
         }
     }
 

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * @param index its last entry, after a barrier of the new epoch and the commands of the cleanup
  */
 public record RestoredHistory(UUID lineage, long epoch, long index) {
-    /** Writes the history into the table, or into the scratch archive of a rehearsal. Blocks. */
+    /** Writes the history into the table, or into the scratch folder of a rehearsal. Blocks. */
     public static RestoredHistory write(
             RestorePlan plan,
             long epoch,

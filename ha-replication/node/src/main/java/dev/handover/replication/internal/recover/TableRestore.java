@@ -207,7 +207,7 @@ public final class TableRestore {
         if (seen != null && stored != null && !stored.leader().node().equals(HistoryWriter.NODE)) {
             remarks.accept("Keeping the present state of group " + step.plan().group() + ".");
 
-            ArchiveStore place = new ReplacedStates(table, wanted.keptIn());
+            ReplacedStates place = new ReplacedStates(table, wanted.keptIn());
             new TableState(table, step.plan().group(), stored, seen.group()).keep(place, environment, remarks);
         }
     }

@@ -6,6 +6,7 @@ import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.ArchivedState;
 import dev.handover.archive.RestoreHistory;
+import dev.handover.archive.internal.database.ReplacedStates;
 import dev.handover.archive.internal.database.WriteThroughRows;
 import dev.handover.archive.internal.restore.HistoryWriter;
 import dev.handover.internal.Environment;
@@ -33,11 +34,7 @@ final class TableState {
         this.group = group;
         this.stored = stored;
         this.register = register;
-        ArchivedState own = ArchivedState.newest(table, group, stored.lineage(), Long.MAX_VALUE);
-        DisposableGroup.Prefix inherited = register.archived();
-        ArchivedState earlier =
-                inherited == null ? null : ArchivedState.newest(table, group, inherited.lineage(), inherited.index());
-        archived = earlier != null && (own == null || earlier.index() > own.index()) ? earlier : own;
+        archived = ArchivedState.toContinue(table, group, stored.lineage(), register.archived());
     }
 
     /** Returns whether the table lacks entries of its own history, or an archive has a later state in this history. */
@@ -59,7 +56,8 @@ final class TableState {
     }
 
     /** Copies the state to another archive. A repetition writes the same history. */
-    void keep(ArchiveStore place, Environment environment, Consumer<String> remarks) throws IOException {
+    void keep(ReplacedStates place, Environment environment, Consumer<String> remarks) throws IOException {
+        place.expire(group, stored.nonce());
         HistoryWriter kept = new HistoryWriter(environment, place, group, stored.nonce());
         try {
             if (archived != null) {
