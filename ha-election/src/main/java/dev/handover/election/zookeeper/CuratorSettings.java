@@ -26,14 +26,14 @@ public final class CuratorSettings {
     private CuratorSettings() {}
 
     /** Warns if the client has a namespace, which does not separate stores with the default cluster. */
-    public static void warnOfNamespace(CuratorFramework client) {
-        if (!client.getNamespace().isEmpty()) {
+    static void warnOfNamespace(String namespace) {
+        if (!namespace.isEmpty()) {
             LOG.warn(
                     "The namespace '{}' of the Curator client does not apply to Handover. All applications that use"
                             + " /handover in this ZooKeeper form one cluster, and only one of them runs a job of a"
                             + " given name. Give each application its own handover.cluster, in plain Java"
                             + " cluster(String). The one that keeps the stored state sets it to 'handover'",
-                    client.getNamespace());
+                    namespace);
         }
     }
 
@@ -67,12 +67,21 @@ public final class CuratorSettings {
     /**
      * Returns the client's credentials, and the access list that it would give this znode.
      *
-     * @throws IllegalArgumentException if they cannot be read from this implementation
+     * @throws IllegalArgumentException if the list needs credentials, and this implementation does not reveal them
      */
     public static ZooKeeperAccess access(CuratorFramework client, String path) {
+        List<ACL> acl = accessList(client, path);
         try {
-            return new ZooKeeperAccess(credentials(client), accessList(client, path));
-        } catch (ReflectiveOperationException | InaccessibleObjectException e) {
+            return new ZooKeeperAccess(credentials(client), acl);
+        } catch (ReflectiveOperationException | InaccessibleObjectException | ClassCastException e) {
+            if (acl.equals(ZooKeeperAccess.OPEN.acl())) {
+                LOG.warn(
+                        "Handover connects without credentials, because {} does not reveal them ({}). If ZooKeeper"
+                                + " needs some, set access(ZooKeeperAccess), in Spring handover.zookeeper.username",
+                        client.getClass().getName(),
+                        e.toString());
+                return ZooKeeperAccess.OPEN;
+            }
             throw new IllegalArgumentException(
                     "Handover knows the clients of CuratorFrameworkFactory in Curator 5.7 to 5.9, and cannot copy the"
                             + " settings of "

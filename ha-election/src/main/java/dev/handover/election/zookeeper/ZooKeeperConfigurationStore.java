@@ -64,6 +64,7 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
     private final String connectString;
     private final String cluster;
     private final @Nullable ZooKeeperTls tls;
+    private final @Nullable NamespaceClaim namespace;
     private final UUID instance = UUID.randomUUID();
     private final ZooKeeperMembership membership;
     private final ZooKeeperRecords records;
@@ -75,6 +76,9 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
         this.connectString = connectString;
         cluster = builder.cluster;
         tls = builder.tls;
+        namespace = builder.namespace != null && cluster.equals("handover")
+                ? new NamespaceClaim(builder.namespace, builder.namesCluster)
+                : null;
         session = new ZooKeeperSession(
                 connectString,
                 builder.sessionTimeout,
@@ -343,7 +347,9 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
      * group.
      */
     CompletableFuture<Boolean> claim(GroupId group, ReplicaId replica, String cluster) {
-        return session.submit(new ClaimGroup(session, paths, group, replica, cluster))
+        CompletableFuture<Boolean> allowed =
+                namespace == null ? CompletableFuture.completedFuture(true) : namespace.make(records);
+        return allowed.thenCompose(own -> session.submit(new ClaimGroup(session, paths, group, replica, cluster)))
                 .thenCompose(
                         claimed -> membership.undisputed(replica.node(), group).thenApply(alone -> claimed));
     }
@@ -383,8 +389,12 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
         private @Nullable ZooKeeperAccess access;
         private final @Nullable CuratorFramework client;
 
+        /** That of the application's client; null without a client. */
+        private @Nullable String namespace;
+
         private Builder(String connectString, @Nullable CuratorFramework client) {
             this.client = client;
+            namespace = client == null ? null : client.getNamespace();
             this.connectString = connectString;
         }
 
@@ -396,6 +406,16 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
         public Builder cluster(String newCluster) {
             cluster = newCluster;
             namesCluster = true;
+            return this;
+        }
+
+        /**
+         * Internal: sets the namespace of the client whose settings were copied. No release promises this method.
+         *
+         * @hidden
+         */
+        public Builder clientNamespace(String value) {
+            namespace = value;
             return this;
         }
 
@@ -458,8 +478,8 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
             check("watch refresh interval", watchRefreshInterval);
             String servers = ConnectStrings.check(
                     client == null ? connectString : CuratorSettings.connectString(client, tls != null));
-            if (client != null && !namesCluster) {
-                CuratorSettings.warnOfNamespace(client);
+            if (namespace != null && !namesCluster) {
+                CuratorSettings.warnOfNamespace(namespace);
             }
             ZooKeeperAccess chosen = access;
             if (chosen == null) {

@@ -14,9 +14,11 @@ import dev.handover.GroupId;
 import dev.handover.Tier;
 import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.coordination.StoreRefusedException;
 import dev.handover.election.LeaderElection;
 import dev.handover.leadership.Leadership;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -161,6 +163,41 @@ class ZooKeeperAccessTest {
             logger.detachAppender(log);
         }
         assertThat(log.list).singleElement().asString().contains("'billing'", "handover.cluster");
+    }
+
+    @Test
+    void shouldRefuseTheReplicasOfASecondNamespaceUnlessTheClusterIsNamed() throws Exception {
+        try (CuratorFramework client = curator().build()) {
+            client.start();
+            boot(ZooKeeperConfigurationStore.builder(client.usingNamespace("shop")));
+            boot(ZooKeeperConfigurationStore.builder(client.usingNamespace("shop")));
+
+            var billing = ZooKeeperConfigurationStore.builder(client.usingNamespace("billing"));
+            assertThatThrownBy(() -> boot(billing))
+                    .cause()
+                    .isInstanceOf(StoreRefusedException.class)
+                    .hasMessageContainingAll("'/shop'", "'/billing'", "handover.cluster");
+            boot(billing.cluster("billing"));
+            boot(billing.cluster("handover"));
+        }
+    }
+
+    @Test
+    void shouldNeedOnlyThePublicInterfaceOfAClientWithAnOpenAccessList() throws Exception {
+        try (CuratorFramework client = curator().build()) {
+            client.start();
+            CuratorFramework opaque = (CuratorFramework) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {CuratorFramework.class},
+                    (proxy, method, arguments) -> method.invoke(client, arguments));
+            boot(ZooKeeperConfigurationStore.builder(opaque).cluster("opaque"));
+        }
+    }
+
+    private static void boot(ZooKeeperConfigurationStore.Builder builder) throws Exception {
+        try (ConfigurationStore store = builder.build().forNode(A.node(), "default")) {
+            Await.get(store.recordBoot(GROUP, A, 1));
+        }
     }
 
     private static CuratorFrameworkFactory.Builder curator() {

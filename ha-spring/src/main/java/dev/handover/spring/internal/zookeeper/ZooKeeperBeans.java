@@ -75,9 +75,9 @@ final class ZooKeeperBeans {
         return () -> {
             ZooKeeperSource source =
                     new ZooKeeperSource(properties.zookeeper(), connectString(details, embedded, local), clients);
-            ZooKeeperConfigurationStore.Builder builder = ZooKeeperConfigurationStore.builder(source.connectString());
+            ZooKeeperConfigurationStore.Builder builder = source.newStore();
             HandoverProperties.Zookeeper zookeeper = properties.zookeeper();
-            Optional.ofNullable(properties.cluster()).ifPresentOrElse(builder::cluster, source::warnOfNamespace);
+            Optional.ofNullable(properties.cluster()).ifPresent(builder::cluster);
             Optional.ofNullable(zookeeper.sessionTimeout()).ifPresent(builder::sessionTimeout);
             builder.access(source.access("/" + Objects.requireNonNullElse(properties.cluster(), "handover")));
             if (zookeeper.ssl().bundle() != null) {

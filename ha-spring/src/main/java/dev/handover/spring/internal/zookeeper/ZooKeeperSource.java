@@ -2,6 +2,7 @@ package dev.handover.spring.internal.zookeeper;
 
 import dev.handover.election.zookeeper.CuratorSettings;
 import dev.handover.election.zookeeper.ZooKeeperAccess;
+import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.spring.internal.properties.HandoverProperties;
 import dev.handover.spring.internal.properties.InvalidPropertyException;
 import dev.handover.spring.internal.properties.PropertyNames;
@@ -44,10 +45,9 @@ final class ZooKeeperSource {
                 () -> CuratorSettings.connectString(only, properties.ssl().bundle() != null));
     }
 
-    void warnOfNamespace() {
-        if (client != null) {
-            CuratorSettings.warnOfNamespace(client);
-        }
+    ZooKeeperConfigurationStore.Builder newStore() {
+        ZooKeeperConfigurationStore.Builder builder = ZooKeeperConfigurationStore.builder(connectString);
+        return client == null ? builder : builder.clientNamespace(client.getNamespace());
     }
 
     String connectString() {
