@@ -20,6 +20,11 @@ record ApplicationLayers(
         @Nullable Retry retry,
         @Nullable RateLimiter rateLimiter,
         List<ContextPropagator<?>> propagators) {
+    /** Returns whether the application has configured any layer. */
+    boolean hasAny() {
+        return breaker != null || bulkhead != null || limiter != null || retry != null || rateLimiter != null;
+    }
+
     /** Returns the time on the breaker's own clock, with which it measures calls. */
     long stamp() {
         return breaker == null ? 0 : breaker.getCurrentTimestamp();

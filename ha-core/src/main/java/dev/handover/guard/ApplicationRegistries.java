@@ -79,6 +79,13 @@ final class ApplicationRegistries {
         return instance(retries, retries::retry, ChangedDefaults::ofRetry, name, "retry", isSet);
     }
 
+    /** Returns whether a guard of this name would get a retry. Creates nothing. */
+    boolean hasRetry(String name) {
+        return retries.find(name).isPresent()
+                || (!name.equals("default") && retries.getConfiguration(name).isPresent())
+                || ChangedDefaults.ofRetry(retries.getDefaultConfig());
+    }
+
     /** Defaults alone add no rate limiter, because they would throttle every guard of the application. */
     @Nullable
     RateLimiter rateLimiter(String name, boolean isSet) {

@@ -2,7 +2,10 @@ package dev.handover.guard;
 
 import dev.handover.logging.Loggers;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
+import io.github.resilience4j.ratelimiter.RequestNotPermitted;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -13,15 +16,26 @@ final class BreakerLog {
     private static final Logger LOG = Loggers.of(Guard.class);
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** A refusal that the breaker has counted, after this number of calls of the service. */
+    private record Refusal(Class<?> type, long calls) {}
+
     private final String name;
     private final Time time;
+    private final LongSupplier calls;
+    private volatile @Nullable Refusal lastRefusal;
     private volatile boolean loggedOpen;
     private volatile long nextNanos;
 
-    BreakerLog(String name, Time time) {
+    BreakerLog(String name, Time time, LongSupplier calls) {
+        this.calls = calls;
         this.name = name;
         this.time = time;
         nextNanos = time.nanos();
+    }
+
+    /** Notes that the application's breaker takes a refusal by its rate limiter or bulkhead for a failure. */
+    void countsAsFailure(Throwable refusal) {
+        lastRefusal = new Refusal(refusal.getClass(), calls.getAsLong());
     }
 
     void check(CircuitBreaker breaker) {
@@ -53,7 +67,18 @@ final class BreakerLog {
         String cause = recent.getNumberOfBufferedCalls() == 0
                 ? "It was opened by hand"
                 : "Of the last " + recent.getNumberOfBufferedCalls() + " calls, " + recent.getNumberOfFailedCalls()
-                        + " failed and " + recent.getNumberOfSlowCalls() + " were slow; check the called service";
+                        + " failed and " + recent.getNumberOfSlowCalls() + " were slow" + advice(recent);
         LOG.warn("guard '{}': the circuit breaker is open, so calls are refused. {}", name, cause);
+    }
+
+    private String advice(CircuitBreaker.Metrics recent) {
+        Refusal last = lastRefusal;
+        if (last == null || calls.getAsLong() - last.calls >= recent.getNumberOfBufferedCalls()) {
+            return "; check the called service";
+        }
+        return ". The failures include refusals by your "
+                + (last.type == RequestNotPermitted.class ? "rate limiter" : "bulkhead")
+                + ", which never reached the service. Raise that limit, or let the breaker ignore "
+                + last.type.getName();
     }
 }

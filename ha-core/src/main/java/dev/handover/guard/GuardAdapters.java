@@ -38,4 +38,16 @@ public final class GuardAdapters {
             Guard guard, CompletableFuture<T> call, Function<Exception, CompletionStage<T>> fallback) {
         return Fallbacks.recover(guard.layers().shared, call, fallback);
     }
+
+    /** Returns whether the guard has a retry that applies only to idempotent calls. */
+    public static boolean retriesOnlyIdempotent(Guard guard) {
+        return guard.retry().isPresent() && guard.layers().notCarriedOut == Layers.NO_FAILURE;
+    }
+
+    /** Returns the same for the guard of this name, which need not exist yet. */
+    public static boolean retriesOnlyIdempotent(GuardRegistry registry, String name) {
+        return registry.find(name)
+                .map(GuardAdapters::retriesOnlyIdempotent)
+                .orElseGet(() -> registry.application.hasRetry(name));
+    }
 }

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a {@link Guard}. The defaults are a circuit breaker, an adaptive bulkhead, a time limit of 2 s, and no
- * retries. With a circuit breaker {@linkplain GuardRegistry#sharing of the application}, there is no default time
- * limit.
+ * retries. A guard with a layer {@linkplain GuardRegistry#sharing of the application} has no default bulkhead and no
+ * default time limit, because these would fail calls that Resilience4j alone lets succeed.
  */
 public final class GuardBuilder {
     /** Maximum number of retries per hundred calls. */
@@ -44,7 +44,7 @@ public final class GuardBuilder {
     private @Nullable Duration timeLimit = Duration.ofSeconds(2);
     private boolean interrupting = true;
     private @Nullable Consumer<RetryConfig.Builder<Object>> retry;
-    private Predicate<? super Exception> notCarriedOut = failure -> false;
+    private Predicate<? super Exception> notCarriedOut = Layers.NO_FAILURE;
 
     private boolean critical;
     private boolean ofEndpoint;
@@ -305,13 +305,14 @@ public final class GuardBuilder {
                 ? Duration.ofSeconds(60)
                 : newLimiter.getTimeLimiterConfig().getTimeoutDuration();
         CircuitBreaker newBreaker = breaking ? newBreaker(target, shared.breaker(), openUntil, slow) : null;
-        Bulkhead newReserve = bulkheaded && reserve > 0 ? fixed(target, name + GuardRegistry.CONTROL, reserve) : null;
+        boolean hasBulkhead = bulkheaded && (setsBulkhead || shared.bulkhead() != null || hasDefaultLimits(shared));
+        Bulkhead newReserve = hasBulkhead && reserve > 0 ? fixed(target, name + GuardRegistry.CONTROL, reserve) : null;
         return new Layers(
                 name,
                 time,
                 newBreaker,
                 openUntil,
-                bulkheaded ? bulkhead(target, shared.bulkhead(), slow) : null,
+                hasBulkhead ? bulkhead(target, shared.bulkhead(), slow) : null,
                 newReserve,
                 rateLimit,
                 newLimiter,
@@ -320,6 +321,11 @@ public final class GuardBuilder {
                 notCarriedOut,
                 critical,
                 new BreakerProbe(name, time, newBreaker, probe));
+    }
+
+    /** An endpoint keeps its limits while it has its own breaker, because they move calls to the other endpoints. */
+    private boolean hasDefaultLimits(ApplicationLayers application) {
+        return ofEndpoint ? application.breaker() == null : !application.hasAny();
     }
 
     private CircuitBreaker newBreaker(
@@ -338,8 +344,7 @@ public final class GuardBuilder {
 
     private @Nullable TimeLimiter newLimiter(GuardRegistry target, ApplicationLayers application) {
         TimeLimiter shared = application.limiter();
-        // The default limit would fail calls that the application's breaker accepts.
-        if (timeLimit == null || (shared == null && !setsTimeLimit && application.breaker() != null)) {
+        if (timeLimit == null || (shared == null && !setsTimeLimit && !hasDefaultLimits(application))) {
             return null;
         }
         TimeLimiterConfig config = TimeLimiterConfig.custom()

@@ -40,6 +40,9 @@ final class Layers implements BlockingCall.Counter {
     private static final long SOONEST_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long LATEST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** The default of {@link GuardBuilder#notCarriedOut}. */
+    static final Predicate<Exception> NO_FAILURE = failure -> false;
+
     final String name;
     final Time time;
     final boolean critical;
@@ -54,7 +57,7 @@ final class Layers implements BlockingCall.Counter {
     final Budget retries = new Budget(GuardBuilder.RETRY_PERCENT);
     final LongAdder unaffordable = new LongAdder();
     private final @Nullable BooleanSupplier rateLimit;
-    private final Predicate<? super Exception> notCarriedOut;
+    final Predicate<? super Exception> notCarriedOut;
     private final AtomicBoolean explained = new AtomicBoolean();
     private final LongAdder full = new LongAdder();
     private final LongAdder succeeded = new LongAdder();
@@ -116,7 +119,7 @@ final class Layers implements BlockingCall.Counter {
         this.shared = shared;
         this.notCarriedOut = notCarriedOut;
         probes = new HungProbes(time);
-        breakerLog = new BreakerLog(name, time);
+        breakerLog = new BreakerLog(name, time, () -> succeeded.sum() + failed.sum());
         adaptive = bulkhead instanceof AdaptiveBulkhead found ? found : null;
         deadlines = limiter == null ? null : new Deadlines(time, limitNanos());
     }
@@ -161,9 +164,11 @@ final class Layers implements BlockingCall.Counter {
         full.increment();
         if (breaker != null && !pastBreaker) {
             if (shared.breaker() != null && shared.refused(refusal)) {
-                notifyLayer(
-                        breaker,
-                        known -> known.onError(elapsed(0, stamp), TimeUnit.NANOSECONDS, conventional(refusal)));
+                Throwable seen = conventional(refusal);
+                if (!isAnswer(seen)) {
+                    breakerLog.countsAsFailure(seen);
+                }
+                notifyLayer(breaker, known -> known.onError(elapsed(0, stamp), TimeUnit.NANOSECONDS, seen));
             } else {
                 breaker.releasePermission();
             }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -134,5 +135,43 @@ class ApplicationLayersTest {
         assertThat(result).isNotDone();
         time.advance(Duration.ofSeconds(1));
         assertThat(result).isCompletedExceptionally();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"breaker", "bulkhead", "limiter", "retry", "rate"})
+    void shouldLetABurstOfSlowCallsSucceedWhicheverLayerIsConfigured(String layer) {
+        GuardRegistry registry = GuardRegistry.sharing(
+                CircuitBreakerRegistry.of(Map.of("breaker", CircuitBreakerConfig.ofDefaults())),
+                BulkheadRegistry.of(Map.of(
+                        "bulkhead",
+                        BulkheadConfig.custom().maxConcurrentCalls(40).build())),
+                TimeLimiterRegistry.of(Map.of(
+                        "limiter",
+                        TimeLimiterConfig.custom()
+                                .timeoutDuration(LATE.plus(LATE))
+                                .build())),
+                RetryRegistry.of(Map.of("retry", RetryConfig.ofDefaults())),
+                RateLimiterRegistry.of(Map.of("rate", RateLimiterConfig.ofDefaults())),
+                List.of());
+        Guard guard = Guard.named(layer).time(time).in(registry).build();
+        CompletableFuture<String> answer = new CompletableFuture<>();
+
+        List<CompletableFuture<String>> calls = Stream.generate(() -> guard.<String>stage(answer::copy))
+                .limit(40)
+                .toList();
+        time.advance(LATE);
+        answer.complete("tea");
+
+        assertThat(calls).allSatisfy(call -> assertThat(call).isCompletedWithValue("tea"));
+    }
+
+    @Test
+    void shouldKeepABulkheadThatIsSetBesideTheApplicationsBreaker() {
+        assertThat(stock(GuardRegistry.sharing(breakers, null, null, null))
+                        .bulkhead(7)
+                        .build()
+                        .status()
+                        .limit())
+                .isEqualTo(7);
     }
 }

@@ -6,9 +6,14 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
+import io.github.resilience4j.ratelimiter.RateLimiterConfig;
+import io.github.resilience4j.ratelimiter.RateLimiterRegistry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,6 +58,32 @@ class BreakerLogTest {
         assertThat(lines()).hasSize(2);
         calls(false, 0);
         assertThat(lines()).hasSize(3).last().asString().contains("opened by hand");
+    }
+
+    @Test
+    void shouldNotBlameTheServiceForRefusalsOfTheRateLimiter() {
+        RateLimiterConfig one = RateLimiterConfig.custom()
+                .limitForPeriod(1)
+                .limitRefreshPeriod(Duration.ofDays(1))
+                .timeoutDuration(Duration.ZERO)
+                .build();
+        GuardRegistry registry = GuardRegistry.sharing(
+                CircuitBreakerRegistry.of(Map.of("logged", CircuitBreakerConfig.ofDefaults())),
+                null,
+                null,
+                null,
+                RateLimiterRegistry.of(Map.of("logged", one)),
+                List.of());
+        Guard limited = Guard.named("logged").time(time).in(registry).build();
+        for (int i = 0; i < 100; i++) {
+            limited.stage(() -> CompletableFuture.completedFuture(1));
+        }
+
+        assertThat(lines())
+                .singleElement()
+                .asString()
+                .contains("your rate limiter", "RequestNotPermitted")
+                .doesNotContain("check the called service");
     }
 
     private void calls(boolean fail, int secondsAfterwards) {

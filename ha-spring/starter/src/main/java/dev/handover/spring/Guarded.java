@@ -29,8 +29,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <ul>
  * <li>A {@link java.util.concurrent.CompletionStage} or {@link java.util.concurrent.Future} is guarded until it
  * completes, and given up after the time limit. Refusals complete it exceptionally.
- * <li>With {@code @Async}, such a method counts as failed at the time limit, and its thread is interrupted. The
- * caller's future fails when the method returns. Retries run on the same thread.
+ * <li>With {@code @Async}, such a method counts as failed at the time limit, and its thread is interrupted. If it
+ * ignores that, the caller's {@code CompletableFuture} ends 250 ms later, unless another annotation applies outside of
+ * the guard. Retries run on the same thread.
  * <li>A method that returns a {@code Mono}, {@code Flux} or another reactive type is called, and guarded, at each
  * subscription.
  * <li>Any other method runs on the caller's thread, which is not interrupted, so its client needs a time-out.

@@ -6,6 +6,7 @@ import dev.handover.spring.internal.guards.ApplicationResilience;
 import dev.handover.spring.internal.guards.EndpointGroupRegistrar;
 import dev.handover.spring.internal.guards.GuardBeanMeters;
 import dev.handover.spring.internal.methods.AnnotationAdvice;
+import dev.handover.spring.internal.methods.AsyncCallers;
 import dev.handover.spring.internal.methods.GuardBeans;
 import dev.handover.spring.internal.methods.GuardedInterceptor;
 import dev.handover.spring.internal.properties.ConditionalOnSetting;
@@ -49,6 +50,12 @@ public final class HandoverGuardsAutoConfiguration {
     static AnnotationAdvice handoverGuardedAdvice(ObjectProvider<GuardBeans> guards) {
         return AnnotationAdvice.behindCaches(
                 Guarded.class, new GuardedInterceptor(guards::getObject), Ordered.LOWEST_PRECEDENCE - 1);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static AsyncCallers handoverAsyncCallers() {
+        return new AsyncCallers();
     }
 
     @Bean

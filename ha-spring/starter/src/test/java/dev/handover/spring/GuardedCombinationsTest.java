@@ -16,6 +16,8 @@ import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.github.resilience4j.circuitbreaker.annotation.CircuitBreaker;
 import io.github.resilience4j.ratelimiter.RateLimiterConfig;
 import io.github.resilience4j.ratelimiter.RateLimiterRegistry;
+import io.github.resilience4j.retry.RetryConfig;
+import io.github.resilience4j.retry.RetryRegistry;
 import io.github.resilience4j.spring6.circuitbreaker.configure.CircuitBreakerAspect;
 import io.github.resilience4j.spring6.circuitbreaker.configure.CircuitBreakerConfigurationProperties;
 import java.io.EOFException;
@@ -31,9 +33,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
@@ -133,6 +138,17 @@ class GuardedCombinationsTest {
         }
     }
 
+    static class Migrated {
+        @Guarded("#root.args[0]")
+        public void byTenant(String tenant) {}
+
+        @Guarded("prices")
+        public void price() {}
+
+        @Guarded(value = "stock", idempotent = true)
+        public void stock() {}
+    }
+
     static class Namesake {
         @CircuitBreaker(name = "stock", configuration = "small")
         public void call() {}
@@ -198,8 +214,10 @@ class GuardedCombinationsTest {
         empty.withBean(Mistyped.class)
                 .run(context ->
                         assertThat(context).getFailure().hasStackTraceContaining("no fallback method 'unknown'"));
-        empty.withBean(Stock.class)
-                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("${shop.guard}"));
+        empty.withBean(Stock.class).run(context -> assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("${shop.guard}")
+                .hasStackTraceContaining("Stock.now of bean"));
     }
 
     @Test
@@ -290,5 +308,36 @@ class GuardedCombinationsTest {
                             .isSameAs(small);
                     assertThat(guard(context).status().limit()).isEqualTo(25);
                 });
+    }
+
+    @Test
+    void shouldAnswerTheCallerOfAnAsyncMethodThatIgnoresInterrupts() {
+        runner.withUserConfiguration(Asynchronous.class, Aspects.class)
+                .withPropertyValues("handover.guards.stock.time-limit=100ms")
+                .run(context -> {
+                    CompletableFuture<String> hanging = new CompletableFuture<>();
+                    try {
+                        assertThat(Await.get(context.getBean(Stock.class).async(hanging::join)))
+                                .isEqualTo("GuardTimeoutException");
+                    } finally {
+                        hanging.complete("late");
+                    }
+                });
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void shouldWarnAtTheStartOfSpelAndOfARetryThatNeverApplies(CapturedOutput output) {
+        empty.withBean(Migrated.class)
+                .withBean(
+                        RetryRegistry.class,
+                        () -> RetryRegistry.of(
+                                Map.of("prices", RetryConfig.ofDefaults(), "stock", RetryConfig.ofDefaults())))
+                .run(context -> assertThat(output.getAll()
+                                .lines()
+                                .filter(line -> line.contains("WARN") && line.contains("Migrated.")))
+                        .satisfiesExactly(
+                                line -> assertThat(line).contains("Migrated.byTenant", "SpEL is not evaluated"),
+                                line -> assertThat(line).contains("Migrated.price", "idempotent = true")));
     }
 }

@@ -1,6 +1,8 @@
 package dev.handover.spring.internal.methods;
 
 import dev.handover.guard.Guard;
+import dev.handover.guard.GuardRefusedException;
+import dev.handover.guard.GuardTimeoutException;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.concurrent.AbstractExecutorService;
@@ -9,10 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
@@ -27,6 +31,9 @@ import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
  * executor has set up.
  */
 final class AsyncThread extends AbstractExecutorService {
+    /** Gives an interrupted thread time to return, because a fallback has all of its context only there. */
+    private static final Executor AFTER_GRACE = CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS);
+
     private final BlockingQueue<Runnable> attempts = new LinkedBlockingQueue<>();
 
     private AsyncThread() {}
@@ -46,13 +53,34 @@ final class AsyncThread extends AbstractExecutorService {
         return false;
     }
 
-    /** Makes the call, and returns its completed result. */
-    static CompletableFuture<@Nullable Object> call(Guard guard, Supplier<CompletionStage<@Nullable Object>> method)
+    /**
+     * Makes the call, and returns its result.
+     *
+     * @param recovery adds the fallback
+     * @param caller gets the result if this thread does not return after the call was given up; null if it has to wait
+     */
+    static CompletableFuture<@Nullable Object> call(
+            Guard guard,
+            Supplier<CompletionStage<@Nullable Object>> method,
+            UnaryOperator<CompletableFuture<@Nullable Object>> recovery,
+            @Nullable CompletableFuture<@Nullable Object> caller)
             throws InterruptedException {
         AsyncThread thread = new AsyncThread();
+        CompletableFuture<@Nullable Object> outcome = new CompletableFuture<>();
+        CompletableFuture<@Nullable Object> answer = recovery.apply(outcome);
         CompletableFuture<@Nullable Object> result =
                 guard.<@Nullable Object>submit(thread, () -> await(method.get().toCompletableFuture()));
-        result.whenComplete((value, failure) -> thread.execute(() -> {}));
+        result.whenComplete((value, failure) -> {
+            thread.execute(() -> {});
+            if (caller != null
+                    && (failure instanceof GuardTimeoutException || failure instanceof GuardRefusedException)) {
+                AFTER_GRACE.execute(() -> {
+                    if (outcome.completeExceptionally(failure)) {
+                        forward(answer, caller);
+                    }
+                });
+            }
+        });
         try {
             while (!result.isDone()) {
                 Runnable attempt = thread.attempts.take();
@@ -64,7 +92,18 @@ final class AsyncThread extends AbstractExecutorService {
         } finally {
             result.cancel(true);
         }
-        return result;
+        forward(result, outcome);
+        return answer;
+    }
+
+    static void forward(CompletableFuture<@Nullable Object> from, CompletableFuture<@Nullable Object> to) {
+        from.whenComplete((value, failure) -> {
+            if (failure == null) {
+                to.complete(value);
+            } else {
+                to.completeExceptionally(failure);
+            }
+        });
     }
 
     private static @Nullable Object await(CompletableFuture<@Nullable Object> answer) throws InterruptedException {

@@ -55,7 +55,7 @@ final class FallbackMethods {
         if (rule == null || rule.fallbackMethod().isEmpty()) {
             return;
         }
-        String name = GuardBeans.resolve(beans, rule.fallbackMethod());
+        String name = GuardedMethods.resolve(beans, rule.fallbackMethod(), on, bean);
         try {
             new FallbackMethods(type, on.method(), name);
         } catch (IllegalArgumentException e) {

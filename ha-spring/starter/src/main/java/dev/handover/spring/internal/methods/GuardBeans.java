@@ -2,6 +2,7 @@ package dev.handover.spring.internal.methods;
 
 import dev.handover.guard.EndpointGroup;
 import dev.handover.guard.Guard;
+import dev.handover.guard.GuardAdapters;
 import dev.handover.guard.GuardRegistry;
 import dev.handover.logging.Loggers;
 import dev.handover.spring.Guarded;
@@ -140,6 +141,19 @@ public final class GuardBeans implements SmartInitializingSingleton {
             }
             others.add(name);
         }
+    }
+
+    /** Returns whether the guard of this name has a retry that applies only to idempotent calls. */
+    boolean retriesOnlyIdempotent(String name) {
+        Optional<Guard> bean = name.isEmpty() ? Optional.of(get(name)) : own(name, beans.getBeansOfType(Guard.class));
+        if (bean.isPresent()) {
+            return GuardAdapters.retriesOnlyIdempotent(bean.get());
+        }
+        String key = configuredName(name);
+        boolean isBuiltAtStart = configured.containsKey(key) && !hasEndpoints(key);
+        return isBuiltAtStart
+                ? GuardAdapters.retriesOnlyIdempotent(get(key))
+                : GuardAdapters.retriesOnlyIdempotent(registry, key);
     }
 
     private boolean isRegistryInjected() {

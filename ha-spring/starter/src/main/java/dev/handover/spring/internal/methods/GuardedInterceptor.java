@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -82,13 +83,13 @@ public final class GuardedInterceptor implements MethodInterceptor {
             throws InterruptedException {
         Supplier<CompletionStage<@Nullable Object>> attempt =
                 () -> stage(() -> Invocations.copy(invocation).proceed());
-        CompletableFuture<@Nullable Object> result = AsyncThread.runs(invocation, method)
-                ? AsyncThread.call(guard, attempt)
-                : guard.<@Nullable Object>stage(attempt);
-        return fallback == null
+        UnaryOperator<CompletableFuture<@Nullable Object>> recovery = result -> fallback == null
                 ? result
                 : GuardAdapters.<@Nullable Object>recover(
                         guard, result, failure -> stage(() -> fallback.call(guard, invocation, failure)));
+        return AsyncThread.runs(invocation, method)
+                ? AsyncThread.call(guard, attempt, recovery, AsyncCallers.of(invocation))
+                : recovery.apply(guard.<@Nullable Object>stage(attempt));
     }
 
     private static CompletionStage<@Nullable Object> stage(ReactiveMethods.Call call) {

@@ -43,7 +43,7 @@ public final class MethodProtection
     private final ConfigurableListableBeanFactory beans;
     private final Map<Class<?>, List<Protection.On>> methods = new ConcurrentHashMap<>();
     private final Set<String> processed = ConcurrentHashMap.newKeySet();
-    private final Set<String> guards = ConcurrentHashMap.newKeySet();
+    private final GuardedMethods guards = new GuardedMethods();
     private final boolean inTest;
     private @Nullable UnprotectedMethods unprotected;
     private @Nullable ProtectionTargets targets;
@@ -204,9 +204,7 @@ public final class MethodProtection
             JobCandidacies.apply(beans, targets().leaderships());
         }
         if (beans.containsLocalBean(Protection.GUARDED.advice)) {
-            GuardBeans known = beans.getBean(GuardBeans.class);
-            known.warnOfUnused(guards);
-            known.reportUndeclared(guards);
+            guards.report(beans.getBean(GuardBeans.class));
         }
     }
 
@@ -222,7 +220,7 @@ public final class MethodProtection
         for (Protection.On method : found) {
             targets().check(method, name);
             if (method.kind() == Protection.GUARDED) {
-                guards.add(GuardBeans.resolve(beans, method.name()));
+                guards.add(beans, method, name);
             }
         }
     }
