@@ -22,7 +22,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * Settings of a guard, {@code handover.guards.NAME}. What is not set has the default of {@link GuardBuilder}.
  *
  * @param timeLimit Time after which an asynchronous call is given up; 0 for no limit. A blocking call only counts as
- *     a failure then, so its client needs a time-out. The default does not apply with a circuit breaker of the
+ *     a failure then, so its client needs a time-out. The default does not apply with a Resilience4j layer of the
  *     application. Default: 2s.
  * @param interrupts Whether a call that is given up is cancelled, or its thread interrupted.
  * @param controlReserve Number of calls of control traffic that are allowed when the bulkhead is full; 0 for none.
