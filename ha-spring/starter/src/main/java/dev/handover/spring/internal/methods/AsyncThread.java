@@ -3,6 +3,7 @@ package dev.handover.spring.internal.methods;
 import dev.handover.guard.Guard;
 import dev.handover.guard.GuardRefusedException;
 import dev.handover.guard.GuardTimeoutException;
+import dev.handover.timing.Timers;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.concurrent.AbstractExecutorService;
@@ -11,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +32,10 @@ import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
  */
 final class AsyncThread extends AbstractExecutorService {
     /** Gives an interrupted thread time to return, because a fallback has all of its context only there. */
-    private static final Executor AFTER_GRACE = CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS);
+    private static final long GRACE_MILLIS = 250;
+
+    /** Fallbacks may block here without delaying the timers of a node. */
+    private static final Timers TIMERS = new Timers("handover-guard");
 
     private final BlockingQueue<Runnable> attempts = new LinkedBlockingQueue<>();
 
@@ -74,7 +77,7 @@ final class AsyncThread extends AbstractExecutorService {
             thread.execute(() -> {});
             if (caller != null
                     && (failure instanceof GuardTimeoutException || failure instanceof GuardRefusedException)) {
-                AFTER_GRACE.execute(() -> {
+                TIMERS.after(GRACE_MILLIS, TimeUnit.MILLISECONDS, () -> {
                     if (outcome.completeExceptionally(failure)) {
                         forward(answer, caller);
                     }
