@@ -130,6 +130,11 @@ public interface Environment {
     /** Ends the present or next {@link #park} of the thread. */
     void unpark(Thread thread);
 
+    /** Interrupts a thread of this process, like {@link Thread#interrupt}. */
+    default void interrupt(Thread thread) {
+        thread.interrupt();
+    }
+
     /** Releases the monitor and waits for {@link #wakeAll} or for at most this time, like {@link Object#wait}. */
     void waitOn(Object monitor, long nanos) throws InterruptedException;
 

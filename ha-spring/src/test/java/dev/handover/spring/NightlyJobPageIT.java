@@ -10,12 +10,11 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.harness.Child;
-import dev.handover.jobs.internal.LastRun;
-import dev.handover.jobs.internal.RunRecord;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.admin.VoterClient;
 import dev.handover.spring.internal.methods.CatchUpRule;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,7 +22,6 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.h2.jdbcx.JdbcDataSource;
@@ -168,10 +166,11 @@ public class NightlyJobPageIT {
     private static void recordTheRunBefore(RecordStore records, String cron, Instant due) throws Exception {
         String schedule = CatchUpRule.cron(cron, ZONE.getId()).toString();
         RecordOutcome stored = records.compareAndSet(
-                        RunRecord.name("billing", "page.Billing.bill"),
+                        "job:billing:page.Billing.bill",
                         RecordStore.NOT_EXISTING,
-                        new RunRecord(schedule, due, RunRecord.State.DONE, 1, due)
-                                .encode(LastRun.NONE, UUID.randomUUID()))
+                        "handover scheduled run 1\nschedule=%s\ndue=%s\nstate=DONE\nattempt=1\nfinished=%s\n"
+                                .formatted(schedule, due, due)
+                                .getBytes(StandardCharsets.UTF_8))
                 .get(30, SECONDS);
         assertThat(stored).isInstanceOf(RecordOutcome.Applied.class);
     }

@@ -14,6 +14,7 @@ import dev.handover.internal.Mutex;
 import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.internal.NodeColours;
 import dev.handover.replication.internal.NodeEnvironments;
+import dev.handover.replication.internal.NodeJobPorts;
 import dev.handover.replication.internal.NodeVetoes;
 import dev.handover.replication.internal.context.AnswerObserver;
 import dev.handover.replication.internal.extensions.ArchiveExtension;
@@ -74,6 +75,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
     static {
         NodeVetoes.install(node -> node.runtime.vetoes());
         NodeEnvironments.install(node -> node.runtime.environment());
+        NodeJobPorts.install(node -> node.runtime.shutdown().jobs());
         NodeColours.install(node -> node.colours, node -> node.runtime.connected());
     }
 

@@ -8,6 +8,7 @@ import dev.handover.coordination.VoterStatus;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.TakeOverStep;
 import dev.handover.event.HaEvent.TransferStep;
+import dev.handover.metrics.internal.JobMeters;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.NodeScore;
@@ -280,6 +281,7 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
         private final List<Meter> ofNode = new ArrayList<>();
         private @Nullable Registration events;
         private Registration budgets = () -> {};
+        private Registration jobs = () -> {};
         private boolean closed;
 
         Bound(HaNode node, MeterRegistry registry) {
@@ -298,6 +300,7 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
                     .register(registry));
             ContinuityMeters.ofNode(node, registry, ofNode);
             budgets = BudgetMeters.start(node, registry);
+            jobs = JobMeters.start(node, registry);
             ofNode.add(score(HandoverMeter.SLOWNESS, NodeScore::slowness));
             ofNode.add(score(HandoverMeter.SLOW, score -> score.slow() ? 1 : 0));
             ofNode.add(Gauge.builder(
@@ -388,6 +391,7 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
             groups.values().forEach(group -> group.remove(registry));
             groups.clear();
             budgets.close();
+            jobs.close();
             ofNode.forEach(registry::remove);
             ofNode.clear();
         }

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A month of jobs with periods from a second to a week. It has deployments, kills, outages of the store, wrong clocks
- * and the change to summer time. No run may happen twice or beside another one, and none may be missing.
+ * and the change to summer time. No run may happen twice or beside another one, and none may be missing. Each
+ * {@link TroubledJob} also fails, under one of the two policies.
  */
 final class JobCalendar {
     static final Duration MONTH = Duration.ofDays(31);
@@ -32,6 +34,7 @@ final class JobCalendar {
     private final JobCluster cluster;
     private final SplittableRandom random;
     private final List<Checked> all = new ArrayList<>();
+    private final List<TroubledJob> troubled;
     /** The job that the application calls, too. */
     private final Checked report;
 
@@ -48,6 +51,19 @@ final class JobCalendar {
         report = add("report", JobCluster.cron("0 0 * * * *", hour, Duration.ZERO), hour);
         add("nightly", JobCluster.cron("0 0 2 * * *", day, Duration.ofHours(2)), day);
         add("weekly", new Interval(day.multipliedBy(7), Duration.ZERO, false), day.multipliedBy(7));
+        troubled = List.of(
+                new TroubledJob(cluster, 0, true, this::killSoon),
+                new TroubledJob(cluster, 20, false, this::killSoon),
+                new TroubledJob(cluster, 30, true, this::killSoon));
+        cluster.methods.addAll(troubled);
+    }
+
+    private void killSoon(JobCluster.Member member) {
+        cluster.simulator.world().timers().execute(() -> {
+            lastEvent = cluster.now();
+            cluster.kill(member, upTo(10_000));
+            start(true);
+        });
     }
 
     private Checked add(String name, Schedule schedule, Duration period) {
@@ -94,6 +110,7 @@ final class JobCalendar {
                     .plus(Duration.ofHours(random.nextInt(1, 4)));
             cluster.sleepUntil(hour.minusSeconds(12).plus(upTo(24_000))); // most runs are due at a full hour
             all.forEach(Checked::checkNotLate);
+            troubled.forEach(TroubledJob::checkShown);
             if (cluster.now().isAfter(FIRST_START.plus(frequent))) {
                 all.stream().filter(job -> job.schedule.isFrequent()).forEach(cluster::remove);
                 all.removeIf(job -> job.schedule.isFrequent());
@@ -101,6 +118,8 @@ final class JobCalendar {
             lastEvent = cluster.now();
             disturb();
         }
+        troubled.forEach(TroubledJob::checkMonth);
+        require(!cluster.transfers.isEmpty(), "no leader has given up a job that keeps failing");
     }
 
     private void disturb() {
@@ -229,7 +248,10 @@ final class JobCalendar {
         }
 
         private boolean isDisturbed() {
-            return cluster.now().isBefore(lastEvent.plus(LONGEST_DELAY));
+            Instant transfer =
+                    cluster.transfers.isEmpty() ? FIRST_START : cluster.transfers.get(cluster.transfers.size() - 1);
+            return cluster.now()
+                    .isBefore(Collections.max(List.of(lastEvent, transfer)).plus(LONGEST_DELAY));
         }
 
         void checkNotLate() {

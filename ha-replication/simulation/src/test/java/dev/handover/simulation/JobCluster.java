@@ -6,17 +6,21 @@ import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.jobs.internal.Candidacy;
 import dev.handover.jobs.internal.CronSchedule;
-import dev.handover.jobs.internal.DueRuns;
 import dev.handover.jobs.internal.Job;
+import dev.handover.jobs.internal.JobEngine;
+import dev.handover.jobs.internal.JobFleet;
 import dev.handover.jobs.internal.JobLeadership;
-import dev.handover.jobs.internal.JobTimer;
+import dev.handover.jobs.internal.JobPlan;
+import dev.handover.jobs.internal.JobRunner;
+import dev.handover.jobs.internal.JobStatus;
 import dev.handover.jobs.internal.Schedule;
-import dev.handover.jobs.internal.ScheduledRuns;
+import dev.handover.jobs.internal.TaskCall;
 import dev.handover.jobs.internal.Tick;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.testkit.internal.SimulatedProcess;
 import dev.handover.testkit.internal.Simulator;
+import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -27,9 +31,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,8 +53,21 @@ final class JobCluster implements AutoCloseable {
 
         Schedule schedule();
 
+        default @Nullable Duration catchUp() {
+            return null;
+        }
+
+        default @Nullable Duration timeLimit() {
+            return null;
+        }
+
+        /** Returns class and method, which two beans can share. */
+        default String declaration() {
+            return name();
+        }
+
         /** @param tick null for a call of the application */
-        void run(Member on, @Nullable Tick tick);
+        void run(Member on, @Nullable Tick tick) throws Exception;
     }
 
     final Simulator simulator;
@@ -62,7 +82,13 @@ final class JobCluster implements AutoCloseable {
     /** Number of confirmations that will fail after a second. */
     int slowConfirmations;
 
+    /** Counts the writes of all records but the catalog. */
     long writes;
+
+    /** When leaders have given their jobs up. */
+    final List<Instant> transfers = new ArrayList<>();
+
+    String version = "1";
 
     private final InMemoryRecords records;
     private @Nullable Member leader;
@@ -95,6 +121,10 @@ final class JobCluster implements AutoCloseable {
         simulator.sleep(Duration.between(now(), time));
     }
 
+    RecordStore records() {
+        return records.connect(() -> true);
+    }
+
     Member leader() {
         return Objects.requireNonNull(leader, "there is no leader");
     }
@@ -122,8 +152,9 @@ final class JobCluster implements AutoCloseable {
     }
 
     void stop(Member member) {
-        member.timers.values().forEach(JobTimer::close);
+        member.schedules.values().forEach(schedule -> schedule.end(JobEngine.End.STOPPED));
         simulator.world().join(member.leadership.suspend(GRACE, GRACE));
+        simulator.world().join(member.engine.leave());
         kill(member, Duration.ofMillis(20));
     }
 
@@ -137,10 +168,7 @@ final class JobCluster implements AutoCloseable {
 
     void remove(Method method) {
         methods.remove(method);
-        members.stream()
-                .map(member -> member.timers.remove(method))
-                .filter(Objects::nonNull)
-                .forEach(JobTimer::close);
+        members.forEach(member -> member.cancel(method));
     }
 
     @Override
@@ -149,62 +177,134 @@ final class JobCluster implements AutoCloseable {
     }
 
     /** One instance. Its scheduler has a thread for each check, like one with virtual threads. */
-    final class Member implements LeadershipSource {
+    final class Member implements LeadershipSource, JobFleet {
         final String name;
         final SimulatedProcess process;
         final JobLeadership leadership;
         final Map<Method, Job> jobs = new LinkedHashMap<>();
-        private final Map<Method, JobTimer> timers = new LinkedHashMap<>();
+        final JobEngine engine;
+        /** Whether all threads of its scheduler are occupied for good. */
+        boolean isStuck;
+
+        private final String ownVersion = version;
+        private final Map<Method, JobEngine.Scheduled> schedules = new LinkedHashMap<>();
         private final Candidacy candidacy;
 
         private Member(String name, boolean hasScheduler, Duration clockError) {
             this.name = name;
             process = simulator.newProcess(name);
             process.shiftWallClock(clockError);
+            process.failForAssertionsInCallbacks();
             candidacy = Candidacy.of(hasScheduler, false);
             leadership = new JobLeadership("jobs", this, name, () -> leader != null && leader != this, process);
             RecordStore store = connect();
+            engine = JobEngine.start(process, this, store);
+            engine.add(leadership);
             for (Method method : methods) {
-                Job job = new Job(method.name(), leadership, true);
+                Job job = new Job(method.name(), leadership, true, method.timeLimit());
                 jobs.put(method, job);
                 if (hasScheduler) {
-                    DueRuns runs = new ScheduledRuns(
-                            job,
-                            method.schedule(),
-                            store,
-                            method.name(),
-                            process.nanoTime(),
-                            tick -> invoke(method, tick),
-                            () -> {});
-                    timers.put(method, JobTimer.start(job, runs, this::after));
+                    JobPlan plan =
+                            new JobPlan(method.name(), method.declaration(), method.schedule(), method.catchUp());
+                    Consumer<Tick> work =
+                            tick -> new TaskCall(job, tick).make((same, leading) -> method.run(this, tick), null);
+                    schedules.put(
+                            method,
+                            engine.schedule(
+                                    job, plan, new JobRunner(work, this::after, store, process.nanoTime(), () -> {})));
                 }
             }
+        }
+
+        boolean schedules(Method method) {
+            return schedules.containsKey(method);
+        }
+
+        void cancel(Method method) {
+            if (schedules(method)) {
+                schedules.remove(method).end(JobEngine.End.CANCELLED);
+            }
+        }
+
+        JobStatus status(Method method) {
+            return Objects.requireNonNull(engine.board().job("jobs/" + method.name()));
+        }
+
+        @Override
+        public String self() {
+            return name;
+        }
+
+        @Override
+        public String version() {
+            return ownVersion;
+        }
+
+        @Override
+        public Set<String> members() {
+            return members.stream().map(member -> member.name).collect(Collectors.toSet());
+        }
+
+        @Override
+        public boolean hasMembers(String group) {
+            return true;
+        }
+
+        @Override
+        public @Nullable String whyFixed(LeadershipSource source) {
+            return null;
+        }
+
+        @Override
+        public List<String> successors(LeadershipSource source) {
+            return members().stream().filter(other -> !other.equals(name)).toList();
+        }
+
+        /** Waits for nothing, like an election without a patience. */
+        @Override
+        public CompletableFuture<?> transfer(LeadershipSource source, String successor) {
+            transfers.add(now());
+            lead(members.stream()
+                    .filter(member -> member.name.equals(successor))
+                    .findAny()
+                    .orElseThrow());
+            return CompletableFuture.completedFuture(null);
         }
 
         /** The timer ignores an alarm that it has cancelled. */
         private Registration after(long nanos, Runnable task) {
             process.timers().after(nanos, TimeUnit.NANOSECONDS, () -> {
                 try {
-                    task.run();
+                    if (!isStuck) {
+                        task.run();
+                    }
                 } catch (RuntimeException | AssertionError e) {
-                    simulator.fail(name + ": " + e.getMessage(), e);
+                    if (process.isAlive()
+                            && !(e.getCause() instanceof IOException)) { // the jobs of the tests fail with that
+                        simulator.fail(name + ": " + e.getMessage(), e);
+                    }
                 }
             });
             return () -> {};
         }
 
         private RecordStore connect() {
-            RecordStore connection = records.connect(() -> storeAnswers);
+            BooleanSupplier isReachable = () -> storeAnswers && process.isAlive();
+            RecordStore connection = records.connect(isReachable);
+            process.whenKilled(() -> records.forget(isReachable));
             InvocationHandler store = (proxy, method, arguments) -> {
                 if (method.getName().equals("clockMillis")) {
                     return CompletableFuture.completedFuture(now().toEpochMilli());
+                }
+                if (method.getName().equals("watch")) {
+                    return method.invoke(connection, arguments);
                 }
                 if (!process.isAlive()) {
                     return new CompletableFuture<>();
                 }
                 CompletableFuture<?> answer = (CompletableFuture<?>) method.invoke(connection, arguments);
                 boolean isWrite = method.getName().equals("compareAndSet");
-                writes += isWrite ? 1 : 0;
+                writes += isWrite && !arguments[0].equals("jobs:catalog") ? 1 : 0;
                 return isWrite && losesAnswers ? answer.thenApply(lost -> new RecordOutcome.InDoubt("lost")) : answer;
             };
             return (RecordStore)
@@ -216,17 +316,21 @@ final class JobCluster implements AutoCloseable {
             CompletableFuture<Boolean> ran = simulator.world().newFuture();
             after(0, () -> {
                 leadership.awaitLeader();
-                ran.complete(invoke(method, null));
+                ran.complete(invoke(method));
             });
             return ran;
         }
 
-        private boolean invoke(Method method, @Nullable Tick tick) {
-            if (!(jobs.get(method).admit(tick, false, () -> {}) instanceof Job.Run run)) {
+        private boolean invoke(Method method) {
+            if (!(jobs.get(method).admit(null, false, () -> {}) instanceof Job.Run run)) {
                 return false;
             }
-            method.run(this, tick);
-            run.end(true);
+            try {
+                method.run(this, null);
+            } catch (Exception e) {
+                throw new AssertionError(e);
+            }
+            run.end(null, Job.Disturbance.NONE);
             return true;
         }
 

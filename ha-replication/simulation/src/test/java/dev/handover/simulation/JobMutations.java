@@ -30,9 +30,16 @@ final class JobMutations {
             ofRuns(
                     "tick-is-repeated",
                     "ScheduleTerm",
-                    "advance(record.position());",
+                    "advance(record.progress().position());",
                     "advance(now().minusSeconds(30));"),
-            ofRuns("frequent-tick-is-repeated", "ScheduleTerm", "record.aheadMillis() +", ""),
+            ofRuns("frequent-tick-is-repeated", "ScheduleTerm", "record.leader().aheadMillis() +", ""),
+            ofRuns("lost-run-has-no-pause", "AtLeastOnce", "progress.attempt() <= 1", "true"),
+            ofRuns(
+                    "timed-out-run-is-finished",
+                    "ScheduledRuns",
+                    "hasThrown || outcome == RunResult.Outcome.TIMED_OUT",
+                    "hasThrown"),
+            ofRuns("given-up-during-a-run", "CallGate", "closed || calls > 0", "closed"),
             ofRuns("web-instance-leads", "Candidacy", "if (schedulesJobs)", "if (true)"),
             ofRuns("tick-overlaps", "Job", "isBusy() ? null : enter()", "enter()"),
             ofRuns("call-overlaps", "Job", "while (isExclusive &&", "while (!isExclusive &&"));

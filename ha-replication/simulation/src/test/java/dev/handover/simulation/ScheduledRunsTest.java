@@ -86,7 +86,7 @@ class ScheduledRunsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldRunEachSecondWithoutWritesAndWithoutTheStore(boolean cron) {
+    void shouldRunEachSecondWithoutAWriteForEachAndWithoutTheStore(boolean cron) {
         schedule = cron ? EACH_SECOND : new Interval(ofSeconds(1), ZERO, true);
         startTwo(ZERO);
         at(100);
@@ -94,7 +94,7 @@ class ScheduledRunsTest {
         at(200);
 
         assertThat(runs).hasSizeBetween(199, 201);
-        assertThat(cluster.writes).isEqualTo(cron ? 1 : 0);
+        assertThat(cluster.writes).as("for the term and its first run").isEqualTo(2);
     }
 
     @ParameterizedTest

@@ -27,13 +27,12 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p>If daylight-saving time skips the hour of a run, it begins right after the change. Runs that were due before the
  * first start, or before a change of the schedule, are not made up for. An attempt that ended with its process counts
- * as one of the ten. After the last attempt, or when the run is too late, an error is logged and the schedule
- * continues.
+ * as one of the ten, and only the first is repeated without a pause. After the last attempt, or when the run is too
+ * late, an error is logged and the schedule continues.
  *
  * <p>A run is finished when the method returns and the leadership in which it began is still valid. Otherwise the run
- * begins again, so the method may return early when its leadership has ended. The record is named {@code
- * job:NAME:CLASS.METHOD}, so a renamed method begins a new record. No run begins while the configuration store does not
- * answer.
+ * begins again, so the method may return early when its leadership has ended. Each bean has its own record, and
+ * a renamed bean or method begins a new one. No run begins while the configuration store does not answer.
  *
  * <p>At a stop, a run also counts as finished if it was not interrupted and {@code isValid()} never gave it false.
  *

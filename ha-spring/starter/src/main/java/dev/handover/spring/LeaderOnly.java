@@ -58,6 +58,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p><b>Schedules</b> belong to the cluster. A new leader continues the period, repeats no tick, and begins the latest
  * tick of the last two minutes if no other leader has. {@link CatchUp} makes up for older ticks and for failed runs.
+ * An election moves to another instance if a job fails three times in a row, or a due run gets no thread.
  *
  * <p>The application does not start if the annotation would have no effect. This is the case if nothing can elect a
  * leader, if a proxy cannot intercept the method ({@code private}, {@code final}, {@code static}), and if the method is
@@ -110,6 +111,14 @@ public @interface LeaderOnly {
      * is in progress, and any other call waits for up to ten minutes. Methods without a schedule always may overlap.
      */
     boolean overlap() default false;
+
+    /**
+     * How long a run of a {@code @Scheduled} method may take, such as {@code 30m}; empty for no limit. Placeholders are
+     * replaced. At the limit, the run counts as failed, its thread is interrupted or its subscription cancelled, and
+     * its open Spring transaction fails at the commit. The next run waits until it has returned. A returned future is
+     * awaited, because cancelling it would not end its work.
+     */
+    String timeLimit() default "";
 
     /**
      * Whether the name is that of the partitions in a {@link dev.handover.takeover.partition.Partitions} bean. The

@@ -7,7 +7,6 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Tier;
-import dev.handover.jobs.internal.RunRecord;
 import dev.handover.leadership.Leadership;
 import dev.handover.ops.OpsModel;
 import dev.handover.replication.HaNode;
@@ -16,6 +15,7 @@ import dev.handover.replication.transport.Transport;
 import dev.handover.spring.internal.methods.LeadershipSources;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -277,7 +277,7 @@ class JobLifecycleTest {
 
     @ParameterizedTest
     @CsvSource({"asks, OPEN", "goes on, DONE"})
-    void shouldRepeatARunAfterAStopOnlyIfItCanHaveEndedEarly(String conduct, RunRecord.State state) throws Exception {
+    void shouldRepeatARunAfterAStopOnlyIfItCanHaveEndedEarly(String conduct, String state) throws Exception {
         events.seen.add(conduct);
         start("a", "--handover.drain-timeout=60s", Scheduling.class, Billing.class);
         Await.until("a run", () -> events.seen.contains("begins"));
@@ -286,10 +286,11 @@ class JobLifecycleTest {
         var stored = start("a", "")
                 .getBean(HaNode.class)
                 .records()
-                .read(RunRecord.name("billing", Billing.class.getName() + ".bill"));
+                .read("job:billing:" + Billing.class.getCanonicalName() + ".bill");
 
-        assertThat(RunRecord.decode(Await.get(stored).orElseThrow().content()).state())
-                .isEqualTo(state);
+        assertThat(Await.get(stored).orElseThrow().content())
+                .asString(StandardCharsets.UTF_8)
+                .contains("\nstate=" + state + "\n");
     }
 
     @EnableTransactionManagement

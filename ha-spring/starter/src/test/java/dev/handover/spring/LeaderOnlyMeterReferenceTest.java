@@ -3,7 +3,9 @@ package dev.handover.spring;
 import dev.handover.Reference;
 import dev.handover.internal.Environment;
 import dev.handover.jobs.internal.Job;
+import dev.handover.jobs.internal.JobEngine;
 import dev.handover.jobs.internal.JobLeadership;
+import dev.handover.metrics.internal.JobMeters;
 import dev.handover.spring.internal.methods.LeaderOnlyMeters;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -23,7 +25,7 @@ class LeaderOnlyMeterReferenceTest {
             ## Spring Boot
 
             The starter adds these meters, and the timers of its \
-            [observations](../guides/spring.md#observations-and-traces).
+            [observations](../guides/spring.md#observations-and-traces). Those of jobs also exist in plain Java.
 
             """;
 
@@ -33,7 +35,10 @@ class LeaderOnlyMeterReferenceTest {
         LeaderOnlyMeters meters = new LeaderOnlyMeters(
                 new StaticListableBeanFactory(Map.of("registry", registry)).getBeanProvider(MeterRegistry.class));
         meters.count("orders", "Billing.run", true);
-        meters.measure(new Job("Billing.run", JobLeadership.of("orders", new Throne(), Environment.SYSTEM), true));
+        meters.measure(
+                new Job("Billing.run", JobLeadership.of("orders", new Throne(), Environment.SYSTEM), true, null),
+                new JobEngine(Environment.SYSTEM).board());
+        new JobMeters(registry).addRemoved("billing");
         String rows = registry.getMeters().stream()
                 .map(Meter::getId)
                 .map(id -> Reference.meterRow(

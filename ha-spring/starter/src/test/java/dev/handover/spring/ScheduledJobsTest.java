@@ -6,13 +6,13 @@ import dev.handover.Await;
 import dev.handover.Registration;
 import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
-import dev.handover.jobs.internal.RunRecord;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.replication.InMemoryConfigurationStore;
 import dev.handover.spring.internal.scheduling.LeaderOnlyScheduling;
 import io.micrometer.observation.tck.TestObservationRegistry;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
@@ -202,13 +202,23 @@ class ScheduledJobsTest {
     @Test
     @Tag(Tier.SYSTEM)
     void shouldNotRecordARunAsFinishedWhoseMethodWasSkipped() {
-        String name = RunRecord.name("jobs", Job.class.getName() + ".bill");
-        runner(new ConfirmedLate(), Job.class).run(context -> {
-            var records = context.getBean(ConfigurationStore.class).records();
-            Await.until("the run waits for another attempt", () -> Await.get(records.read(name))
-                    .map(stored -> RunRecord.decode(stored.content()))
-                    .filter(run -> run.state() == RunRecord.State.OPEN && run.finished() == null)
-                    .isPresent());
+        runner(new ConfirmedLate(), Noting.class).run(context -> {
+            Noting job = AopTestUtils.getUltimateTargetObject(context.getBean(Noting.class));
+            assertThat(Await.get(job.first).previous())
+                    .as("the last finished run")
+                    .isNull();
+            assertThat(Await.get(job.first).attempt()).isOne();
         });
+    }
+
+    static class Noting {
+        private final CompletableFuture<ScheduledRun> first = new CompletableFuture<>();
+
+        @LeaderOnly
+        @CatchUp("1h")
+        @Scheduled(cron = "* * * * * *", zone = "UTC")
+        public void bill(ScheduledRun run) {
+            first.complete(run);
+        }
     }
 }

@@ -1,10 +1,9 @@
 package dev.handover.jobs.internal;
 
-import dev.handover.coordination.RecordStore;
 import dev.handover.internal.Environment;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.TimeUnit;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  * reads the leader's record for the operators. {@link ScheduledRuns} calls it under its lock.
  */
 final class FollowedSchedule {
-    private static final long READING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Job job;
     private final Schedule schedule;
-    private final @Nullable RecordStore records;
-    private final String name;
+    private final JobPlan plan;
+    private final JobControls controls;
+    private final @Nullable RecordView view;
     private final Runnable skipped;
     private final Environment environment;
     /** The ticks up to this time have been counted. */
@@ -27,17 +26,14 @@ final class FollowedSchedule {
     /** The first of those that has not been given up. */
     private @Nullable Instant waiting;
 
-    private @Nullable ScheduleStore store;
-    private long readNanos;
-    private @Nullable Instant recordedDue;
-
-    /** @param records null if the runs are not recorded one by one */
+    /** @param view null if there is no store */
     FollowedSchedule(
-            Job job, Schedule schedule, @Nullable RecordStore records, String name, Duration uptime, Runnable skipped) {
+            Job job, JobPlan plan, JobControls controls, @Nullable RecordView view, Duration uptime, Runnable skipped) {
         this.job = job;
-        this.schedule = schedule;
-        this.records = records;
-        this.name = name;
+        this.plan = plan;
+        this.controls = controls;
+        this.view = view;
+        schedule = plan.schedule();
         this.skipped = skipped;
         environment = job.leadership().environment();
         Instant start = environment.now().minus(uptime);
@@ -49,8 +45,9 @@ final class FollowedSchedule {
         passed = environment.now();
         unled = null;
         waiting = null;
-        store = null;
-        recordedDue = null;
+        if (view != null) {
+            view.forget();
+        }
     }
 
     void check() {
@@ -59,7 +56,7 @@ final class FollowedSchedule {
         if (tick != null) {
             passed = tick;
         }
-        if (job.leadership().isVacant()) {
+        if (job.leadership().isVacant() && !controls.isPaused()) {
             awaitLeader(tick, now);
         } else {
             unled = null;
@@ -68,45 +65,53 @@ final class FollowedSchedule {
                 skipped.run();
             }
         }
-        read();
+        if (view != null && !job.leadership().isSuspended()) {
+            view.update(controls.news(), ofLeader() != null);
+        }
     }
 
     private void awaitLeader(@Nullable Instant tick, Instant now) {
         unled = unled == null ? tick : unled;
         waiting = waiting == null ? tick : waiting;
-        if (waiting != null && !now.isBefore(waiting.plus(ScheduleTerm.LONGEST_WAIT))) {
+        if (waiting != null && plan.catchUp() == null && !now.isBefore(waiting.plus(ScheduleTerm.LONGEST_WAIT))) {
             job.giveUp("the run of " + waiting + " has found no leader within " + ScheduleTerm.LONGEST_WAIT + " ("
                     + job.leadership().source().current() + "). The warnings of the election name the remedy");
             waiting = null;
         }
     }
 
-    private void read() {
-        ScheduleStore.Reading reading = store == null ? null : store.reading();
-        long nowNanos = environment.nanoTime();
-        if (reading != null) {
-            store = null;
-            ScheduleRecord record = reading.record();
-            recordedDue = null;
-            if (record != null && record.schedule().equals(schedule.toString()) && isOfLeader(record)) {
-                job.inherit(record.last());
-                Duration ahead = Duration.between(reading.clockOrigin().plusNanos(nowNanos), environment.now());
-                recordedDue =
-                        schedule.next(record.position().plus(schedule instanceof Interval ? ahead : Duration.ZERO));
-            }
-        } else if (records != null
-                && !job.leadership().isSuspended()
-                && (readNanos == 0 || nowNanos - readNanos >= READING_NANOS)) {
-            readNanos = nowNanos;
-            store = new ScheduleStore(records, name, environment, job::changed);
-            store.retry();
-        }
+    /** Returns null for an outdated record, which a leader of an earlier release or on the other site leaves. */
+    private RecordView.@Nullable Seen ofLeader() {
+        RecordView.Seen seen = view == null ? null : view.seen();
+        JobLeadership.Predecessor leader = job.leadership().predecessor();
+        return seen != null && (leader == null || seen.record().isOf(leader.name())) ? seen : null;
     }
 
-    /** A leader of an earlier release, or on the other site, leaves an outdated record. */
-    private boolean isOfLeader(ScheduleRecord record) {
-        JobLeadership.Predecessor leader = job.leadership().predecessor();
-        return leader == null || record.isOf(leader);
+    boolean runsElsewhere() {
+        RecordView.Seen seen = ofLeader();
+        return seen != null
+                && seen.record().state() == ScheduleRecord.State.RUNNING
+                && !job.leadership().isVacant();
+    }
+
+    /** A run that has become due since the reading is presumed to have begun, if there is a leader. */
+    private @Nullable Instant recordedDue() {
+        RecordView.Seen seen = ofLeader();
+        if (seen == null
+                || plan.isFrequent()
+                || !seen.record().progress().schedule().equals(schedule.toString())) {
+            return null;
+        }
+        Instant due = seen.record().next() != null
+                ? seen.record().next()
+                : schedule.next(seen.record().progress().position());
+        Instant now = environment.now();
+        return due != null
+                        && due.isAfter(seen.time())
+                        && due.isBefore(now)
+                        && !job.leadership().isVacant()
+                ? schedule.next(Objects.requireNonNullElse(schedule.latest(due, now), due))
+                : due;
     }
 
     @Nullable
@@ -117,6 +122,7 @@ final class FollowedSchedule {
 
     @Nullable
     Instant nextDue() {
+        Instant recordedDue = recordedDue();
         if (recordedDue != null) {
             return recordedDue;
         }

@@ -4,6 +4,7 @@ import dev.handover.Registration;
 import dev.handover.internal.Environment;
 import dev.handover.leadership.Leadership;
 import dev.handover.logging.Loggers;
+import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,22 @@ public final class Job {
     /** The answer to a call. */
     public sealed interface Admission permits Refusal, Run {}
 
+    /** What a stop, or the end of its leadership, has done to a run. */
+    public enum Disturbance {
+        NONE,
+        /** It has found its leadership invalid, and may have returned early. */
+        ASKED_TO_END,
+        /** It was interrupted or cancelled. */
+        INTERRUPTED;
+
+        public static Disturbance of(boolean isInterrupted, boolean wasAskedToEnd) {
+            if (isInterrupted) {
+                return INTERRUPTED;
+            }
+            return wasAskedToEnd ? ASKED_TO_END : NONE;
+        }
+    }
+
     /** Why a call does not run. */
     public enum Refusal implements Admission {
         /** Another instance leads, or this one stops. */
@@ -42,33 +60,54 @@ public final class Job {
      *
      * @param overdue for how long a run has been due without beginning
      * @param missed number of times that this instance has given runs up
+     * @param failed number of runs that have thrown or timed out on this instance
      */
     public record Status(
-            boolean leads, boolean runs, LastRun last, @Nullable Instant nextDue, Duration overdue, long missed) {}
+            boolean leads,
+            boolean runs,
+            LastRun last,
+            @Nullable Instant nextDue,
+            Duration overdue,
+            long missed,
+            long failed) {}
 
+    private final String id;
     private final String name;
     private final JobLeadership leadership;
     private final boolean isExclusive;
     private final Environment environment;
     private final List<DueRuns> schedules = new CopyOnWriteArrayList<>();
-    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final @Nullable Duration timeLimit;
+    private volatile String version = "";
     // Guarded by this:
     /** The calls that have their turn. */
     private final List<Turn> turns = new ArrayList<>();
 
     private int waiting;
-    private LastRun last = LastRun.NONE;
+    private RunHistory history = RunHistory.NONE;
     /** Whether the figures are those of a run on this instance. */
     private boolean hasRunLast;
 
+    /** The scheduled runs that have failed here since the last success, or since another instance had the job. */
+    private int ownFailures;
+    /** The ticks that were given to an executor since one last arrived. */
+    private int queuedTicks;
+
+    private long queuedNanos;
+    private long failed;
     private long missed;
     private long warnedNanos;
 
-    /** @param isExclusive whether it has one run at a time */
-    public Job(String name, JobLeadership leadership, boolean isExclusive) {
+    /**
+     * @param isExclusive whether it has one run at a time
+     * @param timeLimit after which a run is interrupted; null for none
+     */
+    public Job(String name, JobLeadership leadership, boolean isExclusive, @Nullable Duration timeLimit) {
+        this.timeLimit = timeLimit;
         this.name = name;
         this.leadership = leadership;
         this.isExclusive = isExclusive;
+        id = JobStatus.id(leadership.name(), name);
         environment = leadership.environment();
     }
 
@@ -78,6 +117,15 @@ public final class Job {
 
     public JobLeadership leadership() {
         return leadership;
+    }
+
+    /** Returns the name by which operators know it. */
+    public String id() {
+        return id;
+    }
+
+    String version() {
+        return version;
     }
 
     boolean isExclusive() {
@@ -95,14 +143,18 @@ public final class Job {
      * @throws IllegalStateException if the run in progress does not end in time, or the wait is interrupted
      */
     public Admission admit(@Nullable Tick tick, boolean isNested, Runnable interrupt) {
-        Admission admission = decide(tick != null, isNested, interrupt);
+        Admission admission = decide(tick, isNested, interrupt);
         if (tick != null) {
             tick.answer(admission);
+            if (admission instanceof Run && tick.hasReturned() && tick.canBeLost()) {
+                changed();
+            }
         }
         return admission;
     }
 
-    private Admission decide(boolean isTick, boolean isNested, Runnable interrupt) {
+    private Admission decide(@Nullable Tick tick, boolean isNested, Runnable interrupt) {
+        boolean isTick = tick != null;
         Turn turn = isTick ? tryTurn() : awaitTurn();
         if (turn == null) {
             return isTick ? Refusal.BUSY : Refusal.NOT_LEADER;
@@ -112,7 +164,8 @@ public final class Job {
         try {
             Leadership.Leading leading = leadership.leading();
             if (leading != null && isConfirmed(leading, isTick, isNested)) {
-                run = new Run(leading, turn, counted);
+                run = new Run(leading, tick, turn, counted);
+                run.whenTimedOut(interrupt);
                 return run;
             }
             boolean isOpen = leadership.leading() != null || leadership.isVacant();
@@ -133,6 +186,7 @@ public final class Job {
     }
 
     private synchronized @Nullable Turn tryTurn() {
+        queuedTicks = 0;
         return isBusy() ? null : enter();
     }
 
@@ -190,13 +244,51 @@ public final class Job {
         private final Turn turn;
         private final Registration counted;
 
-        private Run(Leadership.Leading leading, Turn turn, Registration counted) {
+        private final @Nullable Tick tick;
+        private final Instant start = environment.now();
+        /** Completes with true at the time limit, and with false at an earlier end. */
+        private final CompletableFuture<Boolean> timedOut = new CompletableFuture<>();
+
+        private boolean isRecorded; // guarded by the job
+
+        private Run(Leadership.Leading leading, @Nullable Tick tick, Turn turn, Registration counted) {
             this.leading = leading;
+            this.tick = tick;
             this.turn = turn;
             this.counted = counted;
             synchronized (Job.this) {
-                hasRunLast = true;
-                last = new LastRun(environment.now(), last.success(), last.duration());
+                continueHistory();
+                history = history.with(new LastRun(
+                        start, history.last().success(), history.last().duration()));
+            }
+            if (timeLimit != null) {
+                environment
+                        .timers()
+                        .completeOnTimeout(
+                                timedOut, true, TimeUnit.NANOSECONDS.convert(timeLimit), TimeUnit.NANOSECONDS);
+                whenTimedOut(this::reportTimeOut);
+            }
+        }
+
+        public boolean hasTimedOut() {
+            return timedOut.getNow(false);
+        }
+
+        public void whenTimedOut(Runnable action) {
+            timedOut.thenAccept(isOver -> {
+                if (isOver) {
+                    action.run();
+                }
+            });
+        }
+
+        /** Reports the failure at once, because the run may ignore its interrupt. It keeps its turn until it ends. */
+        private void reportTimeOut() {
+            String error =
+                    "it has not ended within its time limit of " + JobPlan.text(Objects.requireNonNull(timeLimit));
+            if (recordOnce(RunResult.Outcome.TIMED_OUT, error)) {
+                LOG.warn("{}: a run is interrupted, because {}. The next one waits until it has returned", id(), error);
+                changed();
             }
         }
 
@@ -209,35 +301,111 @@ public final class Job {
             turn.thread = null;
         }
 
-        /** Ends the run. Only the first call counts. */
-        public void end(boolean succeeded) {
-            synchronized (Job.this) {
-                if (!leave(turn)) {
-                    return;
-                }
-                Duration duration = Duration.ofNanos(environment.nanoTime() - turn.begunNanos);
-                last = new LastRun(last.start(), succeeded ? environment.now() : last.success(), duration);
+        /**
+         * Ends the run. Only the first call counts.
+         *
+         * @param failure null if the work has returned normally
+         */
+        public RunResult.Outcome end(@Nullable Throwable failure, Disturbance disturbance) {
+            timedOut.complete(false);
+            RunResult.Outcome outcome = outcome(failure, disturbance);
+            if (outcome == RunResult.Outcome.TIMED_OUT) {
+                reportTimeOut();
+            } else if (outcome != RunResult.Outcome.LOST) {
+                recordOnce(outcome, failure == null ? "" : describe(failure));
+            } else if (recordOnce(outcome, "it was interrupted, because its instance stopped or lost the leadership")) {
+                giveUp("a run was interrupted, because this instance stops or no longer leads. At a stop, a longer"
+                        + " drain timeout (handover.drain-timeout) lets it finish");
             }
-            counted.close();
+            if (leave(turn)) {
+                if (tick != null) {
+                    tick.end(outcome);
+                }
+                if (tick == null || (tick.hasReturned() && tick.canBeLost())) {
+                    changed(); // no check is under way that would store the result
+                }
+                counted.close();
+            }
+            return outcome;
+        }
+
+        private RunResult.Outcome outcome(@Nullable Throwable failure, Disturbance disturbance) {
+            if (hasTimedOut()) {
+                return RunResult.Outcome.TIMED_OUT;
+            }
+            boolean isDeposed = failure != null
+                    && (disturbance == Disturbance.ASKED_TO_END
+                            || !leading.equals(leadership.source().current()));
+            if (disturbance == Disturbance.INTERRUPTED || isDeposed) {
+                return tick != null && tick.canBeLost() ? RunResult.Outcome.LOST : RunResult.Outcome.INTERRUPTED;
+            } else if (disturbance == Disturbance.ASKED_TO_END) {
+                return RunResult.Outcome.INTERRUPTED;
+            }
+            return failure == null ? RunResult.Outcome.SUCCEEDED : RunResult.Outcome.FAILED;
+        }
+
+        private boolean recordOnce(RunResult.Outcome outcome, String error) {
+            synchronized (Job.this) {
+                if (isRecorded) {
+                    return false;
+                }
+                isRecorded = true;
+                Duration duration = Duration.ofNanos(environment.nanoTime() - turn.begunNanos);
+                Instant success = history.last().success();
+                if (outcome == RunResult.Outcome.SUCCEEDED) {
+                    success = environment.now();
+                    ownFailures = 0;
+                } else if (outcome == RunResult.Outcome.FAILED || outcome == RunResult.Outcome.TIMED_OUT) {
+                    failed++;
+                    ownFailures += tick == null ? 0 : 1;
+                }
+                history = history.with(new RunResult(start, leadership.self(), version, duration, outcome, error))
+                        .with(new LastRun(history.last().start(), success, duration));
+                return true;
+            }
+        }
+    }
+
+    private static String describe(Throwable failure) {
+        boolean isWrapper = failure instanceof CompletionException || failure instanceof UndeclaredThrowableException;
+        try {
+            return String.valueOf((isWrapper && failure.getCause() != null ? failure.getCause() : failure).toString());
+        } catch (RuntimeException e) { // the run must end whatever the application's exception does
+            return failure.getClass().getName() + ", whose message throws "
+                    + e.getClass().getName();
         }
     }
 
     // ---- schedules
 
-    synchronized void add(DueRuns runs) {
+    synchronized void add(DueRuns runs, String applicationVersion) {
+        version = RecordText.firstLine(applicationVersion);
         if (schedules.isEmpty()) {
             leadership.add(this);
         }
         schedules.add(runs);
     }
 
-    /** Calls the listener when the runs need a check before their time. */
-    void onChange(Runnable listener) {
-        listeners.add(listener);
+    synchronized void remove(DueRuns runs) {
+        if (schedules.remove(runs) && schedules.isEmpty()) {
+            leadership.remove(this);
+        }
     }
 
     void changed() {
-        listeners.forEach(Runnable::run);
+        schedules.forEach(DueRuns::wake);
+    }
+
+    /** Notes that a tick is given to an executor, whose thread will ask for its admission. */
+    public synchronized void queueTick() {
+        if (++queuedTicks == 2) {
+            queuedNanos = environment.nanoTime();
+        }
+    }
+
+    /** Returns for how long several ticks have waited for that executor. A single one may just wait for its turn. */
+    synchronized Duration queuedFor() {
+        return Duration.ofNanos(queuedTicks < 2 || !turns.isEmpty() ? 0 : environment.nanoTime() - queuedNanos);
     }
 
     CompletableFuture<Void> release() {
@@ -261,17 +429,49 @@ public final class Job {
         missed++;
     }
 
-    synchronized LastRun last() {
-        return last;
+    /** Gives up a run that this leader has not begun. */
+    public void miss(Instant due, String reason) {
+        record(due, RunResult.Outcome.MISSED, reason);
+        giveUp("the run of " + due + " is given up, because " + reason);
     }
 
-    /** Takes the figures from a record, if they are newer. */
-    synchronized void inherit(LastRun stored) {
-        Instant own = last.start();
-        Instant other = stored.start();
-        if (other != null && (own == null || other.isAfter(own) || (other.equals(own) && !hasRunLast))) {
+    /** Records a tick that has not reached the method, for example because an executor has rejected it. */
+    synchronized void failedToBegin(Throwable failure) {
+        continueHistory();
+        failed++;
+        ownFailures++;
+        record(environment.now(), RunResult.Outcome.FAILED, describe(failure));
+    }
+
+    void record(Instant due, RunResult.Outcome outcome, String error) {
+        record(new RunResult(due, leadership.self(), version, Duration.ZERO, outcome, error));
+    }
+
+    synchronized void record(RunResult result) {
+        history = history.with(result);
+    }
+
+    private synchronized void continueHistory() {
+        history = hasRunLast ? history : history.continued();
+        hasRunLast = true;
+    }
+
+    synchronized RunHistory history() {
+        return history;
+    }
+
+    synchronized int ownFailures() {
+        return ownFailures;
+    }
+
+    /** Takes the history from a record, if it is newer. */
+    synchronized void inherit(RunHistory stored) {
+        RunHistory merged = history.merge(stored);
+        if (!merged.equals(history)) {
+            history = merged;
             hasRunLast = false;
-            last = stored;
+            ownFailures = 0;
+            queuedTicks = 0;
         }
     }
 
@@ -292,7 +492,7 @@ public final class Job {
                 .orElse(null);
         Duration overdue = due != null && due.isBefore(now) ? Duration.between(due, now) : Duration.ZERO;
         synchronized (this) {
-            return new Status(leads, !turns.isEmpty(), last, due, overdue, missed);
+            return new Status(leads, !turns.isEmpty(), history.last(), due, overdue, missed, failed);
         }
     }
 }

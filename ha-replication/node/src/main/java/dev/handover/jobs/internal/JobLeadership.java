@@ -20,9 +20,11 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +66,7 @@ public final class JobLeadership {
     /** Since when calls have waited for a confirmation; 0 if the last one got it. */
     private final AtomicLong doubtedNanos = new AtomicLong();
 
+    private volatile CallGate gate = new CallGate();
     private volatile boolean isDraining;
     // Guarded by this:
     private @Nullable Predecessor predecessor;
@@ -134,6 +137,15 @@ public final class JobLeadership {
         jobs.add(job);
     }
 
+    void remove(Job job) {
+        jobs.remove(job);
+    }
+
+    /** Sets the gate of its election, before the first call. */
+    void share(CallGate shared) {
+        gate = shared;
+    }
+
     // ---- who leads
 
     /** Lets the jobs check their runs now, because the leadership may have changed. */
@@ -146,6 +158,9 @@ public final class JobLeadership {
     Leadership.@Nullable Leading leading() {
         int begun = phase.get();
         Leadership now = source.current();
+        if (gate.isClosed() && now instanceof Leadership.Leading) {
+            now = new Leadership.Unsure(environment.now(), name + " is being transferred");
+        }
         note(now, !(now instanceof Leadership.Leading) && followsLeader.getAsBoolean());
         return now instanceof Leadership.Leading leading
                 ? new Leadership.Leading(
@@ -188,6 +203,11 @@ public final class JobLeadership {
         return recentLeaders.containsKey(leader);
     }
 
+    /** Returns who led at the last call of {@link #leading}; null if none did, or its name is unknown. */
+    synchronized @Nullable String leader() {
+        return vacantNanos != 0 || "".equals(lastLeader) ? null : lastLeader;
+    }
+
     synchronized @Nullable Predecessor predecessor() {
         return predecessor;
     }
@@ -195,6 +215,11 @@ public final class JobLeadership {
     /** Returns whether there was no leader at the last call of {@link #leading}. */
     synchronized boolean isVacant() {
         return vacantNanos != 0;
+    }
+
+    /** Returns whether this instance led at the last call of {@link #leading}. */
+    synchronized boolean leads() {
+        return ledNanos != 0;
     }
 
     /** Returns for how long this instance has led; zero if it does not. */
@@ -255,17 +280,30 @@ public final class JobLeadership {
      * @param interrupt asks the call to end; may be run after it has ended
      */
     public Registration begin(@Nullable Thread thread, Runnable interrupt) {
+        return begin(thread, interrupt, () -> CompletableFuture.completedFuture(null));
+    }
+
+    /** @param aftermath what a stop and the next leader also wait for, once the registration is closed */
+    Registration begin(@Nullable Thread thread, Runnable interrupt, Supplier<CompletableFuture<?>> aftermath) {
         Call call = new Call(thread, interrupt, new CompletableFuture<>());
         synchronized (calls) {
             calls.add(call);
         }
+        CallGate entered = gate;
+        entered.enter();
         Registration forNextLeader = source instanceof GroupLeadership group ? group.beginWork() : () -> {};
+        AtomicBoolean isOpen = new AtomicBoolean(true);
         return () -> {
-            forNextLeader.close();
-            synchronized (calls) {
-                calls.remove(call);
+            if (isOpen.getAndSet(false)) {
+                aftermath.get().thenRun(() -> {
+                    forNextLeader.close();
+                    synchronized (calls) {
+                        calls.remove(call);
+                    }
+                    call.ended.complete(null);
+                });
+                entered.leave();
             }
-            call.ended.complete(null);
         };
     }
 
@@ -298,10 +336,12 @@ public final class JobLeadership {
                     left.forEach(call -> call.interrupt.run());
                     return within(limit, left.stream().map(Call::ended).toList());
                 })
-                .thenCompose(ended -> within(
-                                ScheduleStore.USUAL_WAIT,
-                                jobs.stream().map(Job::release).toList())
-                        .thenApply(stored -> ended));
+                .thenCompose(ended -> release().thenApply(stored -> ended));
+    }
+
+    /** Lets the schedules store what the next leader must know. Completes with false if that takes too long. */
+    CompletableFuture<Boolean> release() {
+        return within(ScheduleStore.USUAL_WAIT, jobs.stream().map(Job::release).toList());
     }
 
     private List<Call> awaited(Thread stopper) {

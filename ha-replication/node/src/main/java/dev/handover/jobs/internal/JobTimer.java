@@ -1,9 +1,12 @@
 package dev.handover.jobs.internal;
 
 import dev.handover.Registration;
+import dev.handover.internal.Environment;
+import java.time.Duration;
+import java.util.function.LongSupplier;
 
 /**
- * Checks {@link DueRuns} on the threads of a scheduler. At most one check waits there. A job that waits for a leader or
+ * Checks a schedule on the threads of a scheduler. At most one check waits there. A job that waits for a leader or
  * for the store therefore holds no thread. Any thread.
  */
 public final class JobTimer implements Registration {
@@ -13,7 +16,9 @@ public final class JobTimer implements Registration {
         Registration after(long nanos, Runnable task);
     }
 
-    private final DueRuns runs;
+    private final Runnable check;
+    private final LongSupplier nanosToNextCheck;
+    private final Environment environment;
     private final Alarms alarms;
     // Guarded by this:
     private Registration alarm = () -> {};
@@ -21,22 +26,22 @@ public final class JobTimer implements Registration {
     private long wakeUps;
     private boolean isImminent;
     private boolean closed;
+    /** When the check that waits should begin; 0 if none waits. */
+    private long dueNanos;
 
-    private JobTimer(DueRuns runs, Alarms alarms) {
-        this.runs = runs;
+    JobTimer(Runnable check, LongSupplier nanosToNextCheck, Alarms alarms, Environment environment) {
+        this.check = check;
+        this.nanosToNextCheck = nanosToNextCheck;
         this.alarms = alarms;
+        this.environment = environment;
     }
 
-    /** Adds the runs to the job, and checks them until the timer is closed. */
-    public static JobTimer start(Job job, DueRuns runs, Alarms alarms) {
-        JobTimer timer = new JobTimer(runs, alarms);
-        job.add(runs);
-        job.onChange(timer::wake);
-        timer.wake();
-        return timer;
+    /** Returns for how long a check has waited for a thread of the scheduler. */
+    synchronized Duration lateness() {
+        return Duration.ofNanos(dueNanos == 0 || closed ? 0 : Math.max(0, environment.nanoTime() - dueNanos));
     }
 
-    private synchronized void wake() {
+    synchronized void wake() {
         wakeUps++;
         set(0);
     }
@@ -46,6 +51,7 @@ public final class JobTimer implements Registration {
             alarm.close();
             long own = ++generation;
             isImminent = nanos <= 0;
+            dueNanos = environment.nanoTime() + (isImminent ? -lateness().toNanos() : nanos);
             alarm = alarms.after(Math.max(0, nanos), () -> check(own));
         }
     }
@@ -58,12 +64,13 @@ public final class JobTimer implements Registration {
             }
             alarm = () -> {};
             isImminent = false;
+            dueNanos = 0;
             seen = wakeUps;
         }
         try {
-            runs.check();
+            check.run();
         } finally {
-            long nanos = runs.nanosToNextCheck();
+            long nanos = nanosToNextCheck.getAsLong();
             synchronized (this) {
                 // If another check has run meanwhile, only a further one knows which of the two times holds.
                 set(seen == wakeUps && own == generation ? nanos : 0);

@@ -22,12 +22,11 @@ public record LastRun(@Nullable Instant start, @Nullable Instant success, @Nulla
     }
 
     static LastRun decode(Map<String, String> values) {
-        String start = values.get("start");
-        String success = values.get("success");
+
         String duration = values.get("duration");
         return new LastRun(
-                start == null ? null : Instant.parse(start),
-                success == null ? null : Instant.parse(success),
+                RecordText.time(values, "start"),
+                RecordText.time(values, "success"),
                 duration == null ? null : Duration.parse(duration));
     }
 }

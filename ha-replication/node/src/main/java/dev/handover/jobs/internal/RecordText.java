@@ -4,13 +4,71 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.handover.coordination.RecordStore;
 import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Names and text of the records of jobs: a line with the format, and then lines such as {@code state=IDLE}. */
 final class RecordText {
+    private static final int LONGEST_TEXT = 200;
+
     private RecordText() {}
+
+    /** Returns the beginning of a foreign text, fit for a line or a field. */
+    static String firstLine(String text) {
+        if (text.length() <= LONGEST_TEXT && text.chars().noneMatch(RecordText::isUnfit)) {
+            return text;
+        }
+        StringBuilder line = new StringBuilder();
+        text.chars()
+                .limit(LONGEST_TEXT)
+                .takeWhile(c -> c != '\n' && c != '\r')
+                .forEach(c -> line.append(isUnfit(c) ? ' ' : (char) c));
+        return line.toString();
+    }
+
+    private static boolean isUnfit(int c) {
+        return Character.isISOControl(c) || Character.isSurrogate((char) c);
+    }
+
+    /** Returns a line, or nothing if there is no value. */
+    static String line(String key, @Nullable Object value) {
+        return value == null || value.equals("") ? "" : key + "=" + value + "\n";
+    }
+
+    /** Joins fields that have no control characters. */
+    static String join(Object... fields) {
+        return Arrays.stream(fields).map(String::valueOf).collect(Collectors.joining("\t"));
+    }
+
+    /** Returns at least this number of fields. Later releases may append others. */
+    static List<String> split(String text, int fields) {
+        List<String> all = List.of(text.split("\t", -1));
+        if (all.size() < fields) {
+            throw new IllegalArgumentException("'" + text + "' has fewer than " + fields + " fields");
+        }
+        return all;
+    }
+
+    /** Returns the values whose keys are the prefix and 0, 1, 2 and so on. */
+    static List<String> numbered(Map<String, String> values, String prefix) {
+        List<String> all = new ArrayList<>();
+        for (String value = values.get(prefix + 0); value != null; value = values.get(prefix + all.size())) {
+            all.add(value);
+        }
+        return all;
+    }
+
+    static @Nullable Instant time(Map<String, String> values, String key) {
+        String text = values.get(key);
+        return text == null ? null : Instant.parse(text);
+    }
 
     /** Returns a name that the store accepts. */
     static String name(String wanted) {

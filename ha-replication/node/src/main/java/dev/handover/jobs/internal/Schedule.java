@@ -19,9 +19,4 @@ public sealed interface Schedule permits CronSchedule, Interval {
 
     /** Returns whether the period is shorter than {@link #SHORTEST_RECORDED_PERIOD}. */
     boolean isFrequent();
-
-    /** Returns whether a successor needs a record. After a short interval, it just waits for one period. */
-    default boolean hasRecord() {
-        return this instanceof CronSchedule || !isFrequent();
-    }
 }

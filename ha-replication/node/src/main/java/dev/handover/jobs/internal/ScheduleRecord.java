@@ -2,49 +2,114 @@ package dev.handover.jobs.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What a leader stores about one schedule for its successors. It is stored as lines of text, like a {@link RunRecord}.
+ * What a leader stores about one schedule, for its successors and for operators. It is stored as lines of text.
+ * Released versions expect other words in the record of a job with a catch-up, and ignore lines that they do not know.
  *
- * @param leader the instance that has written it; empty if its name is unknown
- * @param position the next run is the first one after this time. For an {@link Interval}, it is by the store's clock
- * @param aheadMillis how far the leader's clock is ahead of the store's
+ * @param owner the {@link RecordName#own} of its job; empty if a released version has written it
+ * @param next when the next run is due by the leader's clock; null if that is not stored
  */
-record ScheduleRecord(String schedule, String leader, Instant position, State state, long aheadMillis, LastRun last) {
+record ScheduleRecord(
+        String owner, Leader leader, State state, Progress progress, @Nullable Instant next, RunHistory history) {
     private static final String FORMAT = "handover schedule 1";
+    private static final String FORMAT_WITH_CATCH_UP = "handover scheduled run 1";
+
+    /**
+     * The instance that has written the record.
+     *
+     * @param name empty if it is unknown
+     * @param aheadMillis how far its clock is ahead of the store's
+     */
+    record Leader(String name, String version, long aheadMillis) {}
 
     enum State {
         /** No run after the position has begun. */
-        IDLE,
+        IDLE("DONE"),
         /** The run at the position has begun, and is not known to have ended. */
-        RUNNING,
+        RUNNING("BEGUN"),
+        /** The run at the position awaits another attempt. */
+        OPEN("OPEN"),
         /** The leader carries out frequent runs without recording them. */
-        UNRECORDED
+        UNRECORDED("UNRECORDED");
+
+        private final String withCatchUp;
+
+        State(String withCatchUp) {
+            this.withCatchUp = withCatchUp;
+        }
+
+        static State of(String word) {
+            return Arrays.stream(values())
+                    .filter(state -> state.withCatchUp.equals(word))
+                    .findAny()
+                    .orElseGet(() -> valueOf(word));
+        }
     }
 
-    /** Returns whether that leader has written it, as far as names are known. */
-    boolean isOf(JobLeadership.Predecessor other) {
-        return leader.isEmpty() || leader.equals(other.name());
+    /** Returns whether that instance has written it, as far as names are known. */
+    boolean isOf(String instance) {
+        return leader.name.isEmpty() || leader.name.equals(instance);
     }
 
-    byte[] encode(String nonce) {
-        return (FORMAT + "\nschedule=" + schedule + "\nleader=" + leader + "\nposition=" + position + "\nstate=" + state
-                        + "\nahead=" + aheadMillis + "\n" + last.encode() + "nonce=" + nonce + "\n")
+    /** Returns the result of the run that its leader has not ended. */
+    RunResult lostRun() {
+        return new RunResult(
+                progress.position(),
+                leader.name,
+                leader.version,
+                Duration.ZERO,
+                RunResult.Outcome.LOST,
+                "its instance has ended or lost the leadership during the run");
+    }
+
+    byte[] encode(boolean hasCatchUp, String nonce) {
+        return ((hasCatchUp ? FORMAT_WITH_CATCH_UP : FORMAT) + "\n"
+                        + RecordText.line("schedule", progress.schedule())
+                        + RecordText.line(hasCatchUp ? "due" : "position", progress.position())
+                        + RecordText.line("state", hasCatchUp ? state.withCatchUp : state)
+                        + RecordText.line("attempt", progress.attempt())
+                        + RecordText.line("retry", progress.retry())
+                        + RecordText.line("finished", progress.finished())
+                        + RecordText.line("request", progress.request())
+                        + RecordText.line("next", next)
+                        + RecordText.line("owner", owner)
+                        + RecordText.line("leader", leader.name)
+                        + RecordText.line("version", leader.version)
+                        + RecordText.line("ahead", leader.aheadMillis)
+                        + history.encode()
+                        + RecordText.line("nonce", nonce))
                 .getBytes(UTF_8);
     }
 
     /** @throws IllegalArgumentException if the record is damaged or has another format */
-    static ScheduleRecord decode(byte[] content) {
-        return RecordText.decode(
-                content,
-                FORMAT,
-                values -> new ScheduleRecord(
-                        values.getOrDefault("schedule", ""),
-                        values.getOrDefault("leader", ""),
-                        Instant.parse(values.getOrDefault("position", "")),
-                        State.valueOf(values.getOrDefault("state", "")),
-                        Long.parseLong(values.getOrDefault("ahead", "")),
-                        LastRun.decode(values)));
+    static ScheduleRecord decode(boolean hasCatchUp, byte[] content) {
+        return RecordText.decode(content, hasCatchUp ? FORMAT_WITH_CATCH_UP : FORMAT, values -> {
+            State state = State.of(values.getOrDefault("state", ""));
+            Instant position = Instant.parse(values.getOrDefault(hasCatchUp ? "due" : "position", ""));
+            Instant retry = RecordText.time(values, "retry");
+            Progress progress = new Progress(
+                    values.getOrDefault("schedule", ""),
+                    position,
+                    Integer.parseInt(values.getOrDefault("attempt", "0")),
+                    retry == null && state == State.OPEN ? position : retry,
+                    RecordText.time(values, "finished"),
+                    values.getOrDefault("request", ""));
+            Leader leader = new Leader(
+                    values.getOrDefault("leader", ""),
+                    values.getOrDefault("version", ""),
+                    Long.parseLong(values.getOrDefault("ahead", "0")));
+            return new ScheduleRecord(
+                    values.getOrDefault("owner", ""),
+                    leader,
+                    state,
+                    progress,
+                    RecordText.time(values, "next"),
+                    RunHistory.decode(values));
+        });
     }
 }

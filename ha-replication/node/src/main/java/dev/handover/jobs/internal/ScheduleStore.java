@@ -37,7 +37,7 @@ final class ScheduleStore {
     private record Write(byte[] content, CompletableFuture<Boolean> stored) {}
 
     private final RecordStore records;
-    private final String name;
+    private final RecordName name;
     private final Environment environment;
     private final Runnable onAnswer;
     /** Beginning of the nonces, by which a write with a lost answer is recognised. */
@@ -47,6 +47,7 @@ final class ScheduleStore {
     private volatile @Nullable String problem;
     private volatile boolean overtaken;
     // Guarded by this:
+    private String storedName = "";
     private int version;
     private long writes;
     private boolean asking;
@@ -54,7 +55,7 @@ final class ScheduleStore {
     private @Nullable Write queued;
 
     /** @param onAnswer called after the reading, and when another instance has written first */
-    ScheduleStore(RecordStore records, String name, Environment environment, Runnable onAnswer) {
+    ScheduleStore(RecordStore records, RecordName name, Environment environment, Runnable onAnswer) {
         this.records = records;
         this.name = name;
         this.environment = environment;
@@ -66,6 +67,10 @@ final class ScheduleStore {
     @Nullable
     Reading reading() {
         return reading;
+    }
+
+    String owner() {
+        return name.own();
     }
 
     boolean isOvertaken() {
@@ -90,7 +95,7 @@ final class ScheduleStore {
             if (overtaken) {
                 return;
             }
-            byte[] content = record.encode(writer + ++writes);
+            byte[] content = record.encode(name.hasCatchUp(), writer + ++writes);
             Write replaced = queued != null || asking ? queued : sent; // a claim that was given back is not sent again
             queued = new Write(content, replaced != null ? replaced.stored : new CompletableFuture<>());
         }
@@ -110,13 +115,15 @@ final class ScheduleStore {
             }
             Write write = sent;
             int expected = version;
+            String target = storedName;
             if (asking || (reading != null && write == null)) {
                 return;
             }
             asking = true;
             request = write == null
                     ? this::read
-                    : () -> records.compareAndSet(name, expected, write.content).thenAccept(end -> ended(write, end));
+                    : () -> records.compareAndSet(target, expected, write.content)
+                            .thenAccept(end -> ended(write, end));
         }
         CompletableFuture.completedFuture(request) // a closed store throws instead of failing its future
                 .thenCompose(Supplier::get)
@@ -135,29 +142,24 @@ final class ScheduleStore {
     }
 
     private CompletableFuture<Void> read() {
-        return records.read(name).thenCompose(stored -> {
+        return RecordReading.read(records, name).thenCompose(stored -> {
             long askedNanos = environment.nanoTime();
             return records.clockMillis()
                     .exceptionally(failure -> {
-                        LOG.debug("{}: uses this instance's clock instead of the store's", name, failure);
+                        LOG.debug("{}: uses this instance's clock instead of the store's", name.own(), failure);
                         return VersionedRecord.UNKNOWN;
                     })
-                    .thenAccept(millis -> read(stored.orElse(null), millis, askedNanos));
+                    .thenAccept(millis -> read(stored, millis, askedNanos));
         });
     }
 
-    private void read(@Nullable VersionedRecord stored, long storeMillis, long askedNanos) {
+    private void read(RecordReading stored, long storeMillis, long askedNanos) {
         Instant time = storeMillis == VersionedRecord.UNKNOWN ? environment.now() : Instant.ofEpochMilli(storeMillis);
         long nowNanos = environment.nanoTime();
-        ScheduleRecord record = null;
-        try {
-            record = stored == null ? null : ScheduleRecord.decode(stored.content());
-        } catch (IllegalArgumentException e) {
-            LOG.warn("{}: {}. The schedule begins again, as at a first start", name, e.getMessage());
-        }
         synchronized (this) {
-            version = stored == null ? RecordStore.NOT_EXISTING : stored.version();
-            reading = new Reading(record, time.minusNanos(nowNanos), Duration.ofNanos(nowNanos - askedNanos));
+            storedName = stored.name();
+            version = stored.version();
+            reading = new Reading(stored.record(), time.minusNanos(nowNanos), Duration.ofNanos(nowNanos - askedNanos));
             answered(null);
         }
         onAnswer.run();

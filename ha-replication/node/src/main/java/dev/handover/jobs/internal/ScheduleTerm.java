@@ -4,7 +4,11 @@ import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -16,7 +20,7 @@ import org.slf4j.Logger;
 final class ScheduleTerm {
     private static final Logger LOG = Loggers.of(ScheduleTerm.class);
 
-    /** How long a cron tick waits for a leader, and for the store. */
+    /** How long a cron tick without a catch-up waits for a leader, and for the store. */
     static final Duration LONGEST_WAIT = Duration.ofMinutes(2);
 
     /** A schedule waits at most this long, or for two ticks, after a clock was ahead. */
@@ -26,53 +30,72 @@ final class ScheduleTerm {
     /** Up to this period, an interval does not wait for the store. At worst, a successor's first run is early. */
     private static final Duration LONGEST_UNCLAIMED = Duration.ofMinutes(1);
 
-    private static final long CLOCK_TOLERANCE_MILLIS = 20;
+    /**
+     * A run that this leader is about to begin.
+     *
+     * @param before the progress without it
+     * @param stored completes with true when it may begin
+     */
+    record Claim(Tick tick, Progress before, boolean isRequested, long madeNanos, CompletableFuture<Boolean> stored) {}
 
     private final Job job;
+    private final JobPlan plan;
     private final Schedule schedule;
+    private final RunPolicy policy;
+    private final JobControls controls;
     private final Environment environment;
     private final @Nullable ScheduleStore store;
+    private final @Nullable RecordWriter writer;
     private final Instant clockOrigin;
-    /** The next run is the first one after this time. */
-    private Instant position;
-
+    private Progress progress;
     private Instant notBefore = Instant.MIN;
-    private @Nullable ScheduleRecord written;
-    /** Whether the store is known to say that this leader carries out frequent runs. */
-    private boolean isAnnounced;
 
     /**
      * Continues the schedule.
      *
-     * @param store null if there is none; otherwise it has been read
+     * @param store null if there is none; otherwise it has been read, if the plan needs a record
      * @param uptime time since this instance has begun to schedule the job
      * @param former this instance's last term, which may know more than a restored store
      */
     ScheduleTerm(
-            Job job, Schedule schedule, @Nullable ScheduleStore store, Duration uptime, @Nullable ScheduleTerm former) {
+            Job job,
+            JobPlan plan,
+            JobControls controls,
+            @Nullable ScheduleStore store,
+            Duration uptime,
+            @Nullable ScheduleTerm former) {
         this.job = job;
-        this.schedule = schedule;
+        this.plan = plan;
+        this.controls = controls;
         this.store = store;
+        schedule = plan.schedule();
+        Duration window = plan.catchUp();
+        policy = window == null ? new AtMostOnce(job, plan) : new AtLeastOnce(job, plan, window);
         environment = job.leadership().environment();
         ScheduleStore.Reading reading = store == null ? null : store.reading();
         clockOrigin = reading == null ? environment.now().minusNanos(environment.nanoTime()) : reading.clockOrigin();
         ScheduleRecord record = reading == null ? null : reading.record();
+        progress = Progress.before(schedule);
         if (record != null) {
-            job.inherit(record.last());
-            record = record.schedule().equals(schedule.toString()) ? record : null;
+            job.inherit(record.history());
+            progress = progress.finished(record.progress().finished())
+                    .serving(record.progress().request());
         }
-        position = Instant.MIN;
-        if (former != null) {
-            position = schedule instanceof Interval
-                    ? former.position.plus(Duration.between(former.clockOrigin, clockOrigin))
-                    : former.position;
+        writer = store == null
+                ? null
+                : new RecordWriter(store, controls, environment, job.history().failures());
+        if (record != null && window != null) {
+            progress = record.state() == ScheduleRecord.State.RUNNING
+                    ? policy.lost(record.progress(), record, now())
+                    : record.progress();
+            return;
         }
-        if (record != null
-                && record.state() == ScheduleRecord.State.RUNNING
-                && record.position().isAfter(position)) {
-            job.giveUp("the last leader has not recorded the end of its run of " + record.position()
-                    + ", which is not repeated. A cron job with @CatchUp would be");
-        }
+        continueOwn(former, record);
+        record = record != null
+                        && plan.needsRecord()
+                        && record.progress().schedule().equals(schedule.toString())
+                ? record
+                : null;
         if (schedule instanceof Interval interval) {
             continueInterval(interval, record, now().minus(uptime));
         } else {
@@ -80,16 +103,30 @@ final class ScheduleTerm {
         }
     }
 
+    private void continueOwn(@Nullable ScheduleTerm former, @Nullable ScheduleRecord record) {
+        if (former != null) {
+            Duration shift =
+                    schedule instanceof Interval ? Duration.between(former.clockOrigin, clockOrigin) : Duration.ZERO;
+            advance(former.progress.position().plus(shift));
+        }
+        if (record != null
+                && record.state() == ScheduleRecord.State.RUNNING
+                && (record.progress().position().isAfter(progress.position())
+                        || !record.isOf(job.leadership().self()))) {
+            progress = policy.lost(progress, record, now());
+        }
+    }
+
     private void continueInterval(Interval interval, @Nullable ScheduleRecord record, Instant start) {
         Instant origin = interval.origin(start);
         if (record != null) {
             Instant latest = origin.isAfter(now()) ? origin : now(); // the store's clock may have been set back
-            advance(record.position().isAfter(latest) ? latest : record.position());
+            advance(Collections.min(List.of(record.progress().position(), latest)));
             notBefore = start.plus(interval.warmUp());
             return;
         }
         advance(origin);
-        if (store == null && job.leadership().predecessor() != null) {
+        if ((store == null || !plan.needsRecord()) && job.leadership().predecessor() != null) {
             Instant elected = now().minus(job.leadership().ledFor());
             // The last run is unknown. Waiting for a long period after each deployment would starve the job.
             advance(interval.isFrequent() ? elected : interval.latest(origin, elected));
@@ -99,27 +136,34 @@ final class ScheduleTerm {
     private void continueCron(@Nullable ScheduleRecord record, Instant start, Duration clockError) {
         JobLeadership.Predecessor predecessor = job.leadership().predecessor();
         if (record != null) {
-            advance(record.position());
+            advance(record.progress().position());
             if (record.state() == ScheduleRecord.State.UNRECORDED) { // up to the time that its leader's clock shows
-                advance(storeTime().plus(clockError).plusMillis(record.aheadMillis() + 2 * CLOCK_TOLERANCE_MILLIS));
+                long aheadMillis = record.leader().aheadMillis() + 2 * RecordWriter.CLOCK_TOLERANCE_MILLIS;
+                advance(storeTime().plus(clockError).plusMillis(aheadMillis));
             }
         } else {
             advance(start);
         }
         if (predecessor != null
                 && (record == null
-                        || !(record.isOf(predecessor) || job.leadership().hasLedRecently(record.leader())))) {
+                        || !(record.isOf(predecessor.name())
+                                || job.leadership()
+                                        .hasLedRecently(record.leader().name())))) {
             advance(predecessor.until()); // a leader of an earlier release or of the other site leaves no record here
+        }
+        if (plan.catchUp() != null || controls.isPaused()) {
+            return;
         }
         Instant oldest = now().minus(job.leadership().ledFor()).minus(LONGEST_WAIT);
         // Without a predecessor, the application was down before the start.
-        Instant lost = schedule.latest(position, predecessor != null || oldest.isAfter(start) ? oldest : start);
+        Instant lost =
+                schedule.latest(progress.position(), predecessor != null || oldest.isAfter(start) ? oldest : start);
         if (lost != null) {
             giveUp(lost, "no leader could begin it in time");
             advance(lost);
         }
-        Instant latest = schedule.latest(position, now());
-        Instant first = schedule.next(position);
+        Instant latest = schedule.latest(progress.position(), now());
+        Instant first = schedule.next(progress.position());
         if (latest != null && first != null && first.isBefore(latest)) {
             giveUp(first, "the next one was due before a leader could begin it");
         }
@@ -127,12 +171,18 @@ final class ScheduleTerm {
 
     /** Gives up a tick. Those of frequent jobs are missed in every restart, which is not worth a warning. */
     void giveUp(Instant due, String reason) {
-        if (schedule.isFrequent()) {
+        if (plan.isFrequent()) {
             job.countMissed();
         } else {
-            job.giveUp("the run of " + due + " is given up, because " + reason + ". @CatchUp would make up for it");
+            job.miss(due, plan.catchUp() != null ? reason : reason + ". A catch-up (@CatchUp) would make up for it");
         }
     }
+
+    private void advance(@Nullable Instant time) {
+        progress = progress.advanced(time);
+    }
+
+    // ---- questions
 
     private Instant storeTime() {
         return clockOrigin.plusNanos(environment.nanoTime());
@@ -143,103 +193,153 @@ final class ScheduleTerm {
         return schedule instanceof Interval ? storeTime() : environment.now();
     }
 
-    Instant position() {
-        return position;
-    }
-
-    /** Notes that no run up to this time is to begin. */
-    void advance(@Nullable Instant time) {
-        if (time != null && time.isAfter(position)) {
-            position = time;
-        }
-    }
-
-    /** Makes a run due again that has not begun. */
-    void rewind(Instant time) {
-        position = time;
-    }
-
-    /** Returns the time until the next run is due, which is negative for a late one; null if there is none. */
+    /** Returns the time until the next attempt is due, which is negative for a late one; null if there is none. */
     @Nullable
     Duration untilNext() {
-        Instant next = schedule.next(position);
-        return next == null ? null : Duration.between(now(), next.isBefore(notBefore) ? notBefore : next);
+        Instant next = next();
+        return next == null ? null : Duration.between(now(), next);
     }
 
-    /** Returns the latest run that is due now; null if none is. */
+    /** Returns when the next attempt is due by this instance's wall clock; null if none is. */
     @Nullable
-    Instant due() {
-        Instant now = now();
-        if (schedule instanceof CronSchedule && isFarAhead(now)) {
-            LOG.warn(
-                    "{} has run up to {}, and it is only {}. A clock is or was wrong; synchronize the clocks. The"
-                            + " schedule continues from now, so ticks can repeat",
-                    job.name(),
-                    position,
-                    now);
-            position = now;
+    Instant nextDue() {
+        Instant next = next();
+        return next != null && schedule instanceof Interval
+                ? next.plus(Duration.between(now(), environment.now()))
+                : next;
+    }
+
+    private @Nullable Instant next() {
+        Instant next = progress.retry() != null ? progress.retry() : schedule.next(progress.position());
+        return next != null && next.isBefore(notBefore) ? notBefore : next;
+    }
+
+    boolean isDue() {
+        return isRequested() || isDueByTime();
+    }
+
+    private boolean isDueByTime() {
+        Duration left = controls.isPaused() ? null : untilNext();
+        return left != null && left.compareTo(Duration.ZERO) <= 0;
+    }
+
+    private boolean isRequested() {
+        String request = controls.request();
+        return !request.isEmpty() && !request.equals(progress.request()) && !job.isBusy();
+    }
+
+    /** Returns whether a claim has waited too long for the store. */
+    boolean hasExpired(Claim claim) {
+        if (plan.catchUp() != null) {
+            return environment.nanoTime() - claim.madeNanos > ScheduleStore.USUAL_WAIT.toNanos()
+                    && Duration.between(claim.tick.due(), now()).compareTo(plan.catchUp()) > 0;
         }
-        return now.isBefore(notBefore) ? null : schedule.latest(position, now);
+        return schedule instanceof CronSchedule
+                && !claim.isRequested
+                && (environment.nanoTime() - claim.madeNanos > LONGEST_WAIT.toNanos() || isDueByTime());
     }
 
     private boolean isFarAhead(Instant now) {
-        if (!position.isAfter(now.plus(schedule.isFrequent() ? LONGEST_SKEW_IF_FREQUENT : LONGEST_SKEW))) {
+        if (!progress.position().isAfter(now.plus(schedule.isFrequent() ? LONGEST_SKEW_IF_FREQUENT : LONGEST_SKEW))) {
             return false;
         }
         Instant next = schedule.next(now);
         Instant second = next == null ? null : schedule.next(next);
-        return second != null && position.isAfter(second);
+        return second != null && progress.position().isAfter(second);
     }
 
-    /** Stores that a run is about to begin. Completes with true when it may. */
-    CompletableFuture<Boolean> claim() {
+    // ---- changes
+
+    /** Lets time pass: gives up what may no longer begin, and recovers from a wrong clock. */
+    void settle() {
+        Instant now = now();
+        if ((schedule instanceof CronSchedule || plan.catchUp() != null) && isFarAhead(now)) {
+            LOG.warn(
+                    "{} has run up to {}, and it is only {}. A clock is or was wrong; synchronize the clocks. The"
+                            + " schedule continues from now, so ticks can repeat",
+                    job.name(),
+                    progress.position(),
+                    now);
+            Duration window = Objects.requireNonNullElse(plan.catchUp(), Duration.ZERO);
+            progress = progress.finished(null).at(now.minusNanos(TimeUnit.NANOSECONDS.convert(window)));
+        }
+        progress = policy.settled(progress, controls.isPaused(), now);
+        controls.served(progress.request());
+    }
+
+    /** Stores that the run which {@link #isDue} is about to begin. It also serves the request of an operator. */
+    Claim claim() {
+        Progress before = progress;
+        boolean isRequested = isRequested();
+        Instant due = before.retry() != null ? before.position() : advanceToRun();
+        progress = progress.attempted(before.retry() != null ? before.attempt() + 1 : 1, null);
+        progress = isRequested ? progress.serving(controls.request()) : progress;
         save(true);
-        boolean waits = schedule instanceof Interval interval
-                ? interval.period().compareTo(LONGEST_UNCLAIMED) > 0
-                : !schedule.isFrequent() || !isAnnounced;
-        return store != null && waits ? store.written() : CompletableFuture.completedFuture(true);
+        CompletableFuture<Boolean> stored = store != null && (isRequested || awaitsStore())
+                ? store.written()
+                : CompletableFuture.completedFuture(true);
+        Tick tick = new Tick(plan, due, progress.attempt(), progress.finished());
+        String request = progress.request();
+        tick.whenAdmitted(() -> controls.served(request));
+        return new Claim(tick, before, isRequested, environment.nanoTime(), stored);
     }
 
-    /** Stores the position and the figures if they have changed. Of frequent runs, it stores only the clock. */
+    /** Returns when the new run was due. */
+    private Instant advanceToRun() {
+        Instant now = now();
+        Instant tick = plan.isFixedDelay() || controls.isPaused() ? null : schedule.latest(progress.position(), now);
+        Instant due = tick != null ? tick : now;
+        if (tick != null || plan.isFixedDelay() || plan.catchUp() != null) { // otherwise a request moves nothing
+            advance(due);
+        }
+        return plan.catchUp() != null ? progress.position() : due;
+    }
+
+    private boolean awaitsStore() {
+        return schedule instanceof Interval interval && plan.catchUp() == null
+                ? interval.period().compareTo(LONGEST_UNCLAIMED) > 0
+                : !plan.isFrequent() || (writer != null && !writer.hasStored());
+    }
+
+    /** Makes a run due again that has not begun, unless a later one has. */
+    void giveBack(Claim claim) {
+        if (!progress.position().isAfter(claim.tick.due())
+                || progress.position().equals(claim.before.position())) {
+            progress = claim.before;
+        }
+    }
+
+    void ended(Claim claim, RunPolicy.Ending ending) {
+        progress = policy.ended(progress, claim.tick, ending, now());
+    }
+
+    /** Stores the progress and the history, as far as that is needed. */
     void save(boolean isRunning) {
-        ScheduleRecord last = written;
-        if (store == null) {
-            return;
-        }
-        if (schedule.isFrequent()) {
-            isAnnounced |= last != null && store.written().getNow(false);
-            if (last == null || Math.abs(aheadMillis() - last.aheadMillis()) > CLOCK_TOLERANCE_MILLIS) {
-                write(ScheduleRecord.State.UNRECORDED);
-            }
-            return;
-        }
-        ScheduleRecord.State state = isRunning ? ScheduleRecord.State.RUNNING : ScheduleRecord.State.IDLE;
-        if (last == null
-                || last.state() != state
-                || !last.position().equals(position)
-                || !last.last().equals(job.last())) {
-            write(state);
-        }
+        write(plan.isFrequent() ? ScheduleRecord.State.UNRECORDED : state(isRunning));
     }
 
     /** Stores the exact position, after which this term begins no run. */
     void end(boolean isRunning) {
-        if (schedule.isFrequent()) {
-            write(ScheduleRecord.State.IDLE);
-        } else {
-            save(isRunning);
-        }
+        write(state(isRunning && !plan.isFrequent()));
     }
 
-    private long aheadMillis() {
-        return Duration.between(storeTime(), environment.now()).toMillis();
+    private ScheduleRecord.State state(boolean isRunning) {
+        if (isRunning) {
+            return ScheduleRecord.State.RUNNING;
+        }
+        return progress.retry() != null ? ScheduleRecord.State.OPEN : ScheduleRecord.State.IDLE;
     }
 
     private void write(ScheduleRecord.State state) {
-        if (store != null) {
-            written = new ScheduleRecord(
-                    schedule.toString(), job.leadership().self(), position, state, aheadMillis(), job.last());
-            store.write(written);
+        if (store == null || writer == null) {
+            return;
         }
+        Instant now = environment.now();
+        Instant next = plan.isFrequent() || controls.isPaused() ? null : nextDue();
+        long aheadMillis =
+                plan.needsRecord() ? Duration.between(storeTime(), now).toMillis() : 0;
+        ScheduleRecord.Leader leader =
+                new ScheduleRecord.Leader(job.leadership().self(), job.version(), aheadMillis);
+        writer.offer(new ScheduleRecord(store.owner(), leader, state, progress, next, job.history()));
     }
 }

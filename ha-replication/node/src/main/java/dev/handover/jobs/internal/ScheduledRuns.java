@@ -7,289 +7,447 @@ import dev.handover.leadership.Leadership;
 import dev.handover.logging.Loggers;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The runs of a schedule that belongs to the cluster. Each begins at most once: the leader <i>claims</i> it in the
- * store first, and gives the claim back if the method does not begin. A run that is due without a leader waits for the
- * next one.
+ * The runs of a schedule that belongs to the cluster. The leader <i>claims</i> each attempt in the store first, and
+ * gives the claim back if the method does not begin. A {@link RunPolicy} says what is repeated. Any thread.
+ *
+ * <pre>
+ * Following ──▶ Reading ──▶ Waiting ──▶ Claiming
+ *     ▲                        ▲───────────┘ the run begins, or its claim is given back
+ *     └── from each state, when the leadership ends or another instance has written
+ * </pre>
+ *
+ * <p>Runs are counted beside the state, because they can overlap each other and outlast their term.
  */
-public final class ScheduledRuns implements DueRuns {
+final class ScheduledRuns implements DueRuns {
     private static final Logger LOG = Loggers.of(ScheduledRuns.class);
     /** Longest time between two checks, because a wall clock can jump. */
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final Duration NOTABLE_DELAY = Duration.ofSeconds(10);
 
-    /** @param before the position without this run */
-    private record Claim(
-            ScheduleTerm term, Instant due, Instant before, long madeNanos, CompletableFuture<Boolean> stored) {}
+    private sealed interface State {
+        /** Returns the epoch for which the record was or is being read; -1 if there is none. */
+        default long epoch() {
+            return -1;
+        }
+
+        default @Nullable ScheduleTerm term() {
+            return null;
+        }
+    }
+
+    /** Another instance leads, or none does. */
+    private record Following() implements State {}
+
+    /** This instance leads, and awaits the record and the operators' pauses. */
+    private record Reading(long epoch, long sinceNanos) implements State {}
+
+    /** The next run is not due, or cannot begin yet. */
+    private record Waiting(long epoch, ScheduleTerm term) implements State {}
+
+    /** The next run begins when the store has its claim. */
+    private record Claiming(long epoch, ScheduleTerm term, ScheduleTerm.Claim claim) implements State {}
+
+    /** This instance no longer has the schedule. */
+    private record Closed() implements State {}
 
     private final Job job;
+    private final JobPlan plan;
+    private final JobRunner runner;
+    private final JobControls controls;
     private final JobLeadership leadership;
     private final Environment environment;
-    private final Schedule schedule;
     private final @Nullable RecordStore records;
-    private final String name;
-    private final long startNanos;
-    private final Work work;
+    private final RecordName name;
+    private final @Nullable RecordView view;
     private final FollowedSchedule followed;
+    private final JobTimer timer;
+    /** Whether the schedule that this one replaces on this instance has ended its last run. */
+    private final BooleanSupplier isFree;
     // Guarded by this:
-    /** The epoch for which the record was or is being read; -1 if there is none. */
-    private long epoch = -1;
-
+    private State state = new Following();
+    /** Of the present term, or of the last one, whose writes may still be under way. */
     private @Nullable ScheduleStore store;
-    private @Nullable ScheduleTerm term;
+
     private @Nullable ScheduleTerm former;
-    private @Nullable Claim claim;
-    private @Nullable Instant previous;
     private int running;
-    private boolean leads;
-    /** Whether a run is due that the last check could not begin. */
+    /** The run whose work goes on without the scheduler's thread. */
+    private @Nullable Tick detached;
+    /** Whether a run is due that the last check could not carry out. */
     private boolean isHeldUp;
 
     private boolean storeFails;
 
-    /**
-     * Creates the runs of one schedule.
-     *
-     * @param records null if the application has no store
-     * @param key tells the schedules of one leadership apart, and is the same on all instances
-     * @param startNanos when this instance has begun to schedule the job
-     * @param skipped called for each tick that this instance leaves to another leader
-     */
-    public ScheduledRuns(
-            Job job,
-            Schedule schedule,
-            @Nullable RecordStore records,
-            String key,
-            long startNanos,
-            Work work,
-            Runnable skipped) {
+    ScheduledRuns(Job job, JobPlan plan, JobRunner runner, JobControls controls, BooleanSupplier isFree) {
         this.job = job;
-        this.schedule = schedule;
-        this.records = schedule.hasRecord() ? records : null;
-        this.startNanos = startNanos;
-        this.work = work;
+        this.plan = plan;
+        this.runner = runner;
+        this.controls = controls;
+        this.isFree = isFree;
+        records = runner.records();
         leadership = job.leadership();
         environment = leadership.environment();
-        // The hash keeps keys apart that differ only in characters which a name cannot have.
-        name = RecordText.name("schedule:" + leadership.name() + ":" + key + ":" + Integer.toHexString(key.hashCode()));
-        followed = new FollowedSchedule(job, schedule, schedule.isFrequent() ? null : records, name, uptime(), skipped);
+        name = RecordName.of(leadership.name(), plan);
+        view = records == null ? null : new RecordView(records, name, environment, job::inherit);
+        followed = new FollowedSchedule(job, plan, controls, view, uptime(), runner.skipped());
+        timer = new JobTimer(this::check, this::nanosToNextCheck, runner.alarms(), environment);
+    }
+
+    // ---- questions
+
+    Job job() {
+        return job;
+    }
+
+    JobPlan plan() {
+        return plan;
+    }
+
+    RecordName name() {
+        return name;
     }
 
     private Duration uptime() {
-        return Duration.ofNanos(environment.nanoTime() - startNanos);
-    }
-
-    @Override
-    public void check() {
-        Leadership.Leading leading = leadership.leading();
-        if (!isDue(leading) || leading == null) {
-            return;
-        }
-        Registration counted = leadership.begin(Thread.currentThread(), () -> {});
-        try {
-            // A former leader must not claim a run. Without a claim, the job's own confirmation is enough.
-            Claim made = schedule.isFrequent() || leading.isValid() ? claim() : null;
-            Tick tick = made != null && isStored(made) ? begin(made) : null;
-            if (made != null && tick != null) {
-                carryOut(made, tick);
-            }
-        } finally { // the next leader should read what this check has written
-            leadership.within(ScheduleStore.USUAL_WAIT, List.of(written())).thenRun(counted::close);
-        }
-    }
-
-    private synchronized boolean isDue(Leadership.@Nullable Leading leading) {
-        leads = leading != null && !leadership.isSuspended();
-        isHeldUp = false;
-        if (!leads) {
-            if (leading == null && !leadership.isVacant()) {
-                release();
-            }
-            giveBack(); // the term itself may go on after a moment of doubt
-        }
-        if (store != null) {
-            warnOf(store.problem());
-            store.retry();
-        }
-        if (leading == null || !leads) {
-            followed.check();
-            return false;
-        }
-        ScheduleTerm now = term(leading.epoch());
-        if (now == null || (running > 0 && !overlaps())) {
-            return false;
-        }
-        followed.reset();
-        Claim waiting = claim;
-        if (waiting != null
-                && schedule instanceof CronSchedule
-                && (environment.nanoTime() - waiting.madeNanos > ScheduleTerm.LONGEST_WAIT.toNanos()
-                        || now.due() != null)) {
-            now.giveUp(waiting.due, "the configuration store has not recorded it in time");
-            claim = null;
-        }
-        isHeldUp = claim != null || now.due() != null;
-        if (!isHeldUp) {
-            now.save(running > 0);
-        }
-        return isHeldUp;
-    }
-
-    private void warnOf(@Nullable String problem) {
-        if (problem != null && !storeFails && leads) {
-            LOG.warn("{} may be delayed, because its record {} cannot be used: {}", job.name(), name, problem);
-        }
-        storeFails = problem != null;
-    }
-
-    /** Returns null while the record is being read. */
-    private @Nullable ScheduleTerm term(long leadingEpoch) {
-        if (leadingEpoch != epoch || (store != null && store.isOvertaken())) {
-            if (!release().isDone() || (running > 0 && !overlaps())) {
-                return null;
-            }
-            epoch = leadingEpoch;
-            store = records == null ? null : new ScheduleStore(records, name, environment, job::changed);
-            if (store != null) {
-                store.retry();
-            }
-        }
-        if (term == null && (store == null || store.reading() != null)) {
-            term = new ScheduleTerm(job, schedule, store, uptime(), former);
-        }
-        return term;
+        return Duration.ofNanos(environment.nanoTime() - runner.startNanos());
     }
 
     private boolean overlaps() {
-        return !job.isExclusive() && !isFixedDelay();
+        return !job.isExclusive() && !plan.isFixedDelay() && plan.catchUp() == null;
     }
 
-    private boolean isFixedDelay() {
-        return schedule instanceof Interval interval && !interval.isRate();
+    private boolean isOccupied() {
+        return running > 0 && !overlaps();
     }
 
-    private synchronized @Nullable Claim claim() {
-        ScheduleTerm now = term;
-        Instant due = now == null || claim != null || (running > 0 && !overlaps()) ? null : now.due();
-        if (now != null && due != null) {
-            Instant before = now.position();
-            now.advance(isFixedDelay() ? now.now() : due);
-            claim = new Claim(now, due, before, environment.nanoTime(), now.claim());
-        }
-        return claim;
+    private boolean isAtWork() {
+        return running > 0 || (detached != null && detached.isAtWork());
     }
 
-    /** Waits only for a moment, because other jobs may need the thread. A later check continues. */
-    private boolean isStored(Claim made) {
-        Duration left = ScheduleStore.USUAL_WAIT.minusNanos(environment.nanoTime() - made.madeNanos);
-        if (!made.stored.isDone() && !left.isNegative() && !isStoreFailing()) {
-            environment.join(leadership.within(left, List.of(made.stored)));
-        }
-        return made.stored.getNow(false);
+    private boolean leads() {
+        return leadership.leads() && !leadership.isSuspended();
+    }
+
+    private synchronized boolean isDue() {
+        return state instanceof Claiming
+                || (state instanceof Waiting waiting
+                        && !isOccupied()
+                        && waiting.term.isDue()
+                        && (plan.catchUp() == null || !job.isBusy()));
+    }
+
+    /** A frequent interval runs without its record if the store is slow. */
+    private boolean hasRead(Reading reading) {
+        boolean hasWaited = environment.nanoTime() - reading.sinceNanos >= ScheduleStore.USUAL_WAIT.toNanos();
+        return controls.areKnown() && (store == null || store.reading() != null || (!plan.needsRecord() && hasWaited));
     }
 
     private synchronized boolean isStoreFailing() {
         return storeFails;
     }
 
-    /** Returns null if the claim has been given back or taken meanwhile. */
-    private synchronized @Nullable Tick begin(Claim made) {
-        if (!made.equals(claim)) {
+    private synchronized CompletableFuture<?> written() {
+        return store == null ? CompletableFuture.completedFuture(null) : store.written();
+    }
+
+    /** Returns for how long a check has waited for a thread. */
+    Duration lateness() {
+        return timer.lateness();
+    }
+
+    /** Returns for how long a due run has waited for a thread. */
+    synchronized Duration starvedFor() {
+        Instant due = !lateness().isZero() && isDue() && !job.isBusy() ? nextDue() : null;
+        return due == null
+                ? Duration.ZERO
+                : Collections.min(List.of(lateness(), Duration.between(due, environment.now())));
+    }
+
+    synchronized boolean runsElsewhere() {
+        return state instanceof Following && followed.runsElsewhere();
+    }
+
+    /** Returns whether it is closed, and has nothing left to run or to store. */
+    synchronized boolean hasEnded() {
+        return state instanceof Closed && !isAtWork() && written().isDone();
+    }
+
+    private synchronized long nanosToNextCheck() {
+        // A leader that a blue-green switch has held back begins without a change of its group.
+        long longest = written().isDone() && !leadership.isVacant() ? IDLE_NANOS : RETRY_NANOS;
+        ScheduleTerm term = leads() ? state.term() : null;
+        if (isOccupied()) {
+            return longest;
+        }
+        if (leads() && (term == null || state instanceof Claiming)) {
+            return RETRY_NANOS;
+        }
+        if (term != null && term.isDue()) {
+            return isHeldUp ? RETRY_NANOS : 0;
+        }
+        Duration next = term != null ? term.untilNext() : followed.untilNextCheck();
+        return next == null || (term != null && controls.isPaused() && next.compareTo(Duration.ZERO) <= 0)
+                ? longest
+                : Math.min(longest, TimeUnit.NANOSECONDS.convert(next));
+    }
+
+    @Override
+    public synchronized @Nullable Instant nextDue() {
+        Duration blocked = job.blockedFor();
+        if (controls.isPaused()) {
             return null;
+        } else if (blocked != null) {
+            return plan.schedule().next(environment.now().minus(blocked));
+        } else if (state instanceof Claiming claiming) {
+            return environment.now().minusNanos(environment.nanoTime() - claiming.claim.madeNanos());
         }
-        claim = null;
-        isHeldUp = false;
-        running++;
-        return new Tick(made.due, 1, previous);
+        return state instanceof Waiting waiting ? waiting.term.nextDue() : followed.nextDue();
     }
 
-    private void carryOut(Claim made, Tick tick) {
-        if (overlaps()) {
-            job.changed(); // another thread takes the next run
-        }
-        try {
-            work.run(tick);
-        } finally {
-            end(made, tick.refusal());
-        }
+    // ---- changes of the state
+
+    @Override
+    public void wake() {
+        timer.wake();
     }
 
-    private synchronized void end(Claim made, Job.@Nullable Refusal refusal) {
-        running--;
-        previous = refusal == null ? made.due : previous;
-        if (refusal != null && refusal != Job.Refusal.BUSY) {
-            if (!overlaps() || made.term.position().equals(made.due)) {
-                made.term.rewind(made.before);
-            }
-            isHeldUp = true;
-        } else if (isFixedDelay() || (schedule instanceof CronSchedule && !overlaps())) {
-            made.term.advance(made.term.now()); // skips the ticks during the run
+    /** Reads the leader's record now. */
+    synchronized CompletableFuture<?> refresh() {
+        return view == null || state.term() != null
+                ? CompletableFuture.completedFuture(null)
+                : view.read(controls.news());
+    }
+
+    /** Follows the leadership, the store and the time. It begins no run, and therefore does not block. */
+    void observe() {
+        observe(leadership.leading());
+    }
+
+    private synchronized void observe(Leadership.@Nullable Leading leading) {
+        if (leading == null && !leadership.isVacant()) {
+            release();
+        } else if (leading == null || leadership.isSuspended()) {
+            giveBack(); // the term itself may go on after a moment of doubt
         }
-        if (made.term == term) {
-            made.term.save(running > 0 || claim != null);
+        if (store != null) {
+            warnOf(store.problem());
+            store.retry();
+        }
+        if (state.term() == null && detached != null && !isAtWork() && former != null) {
+            detached = null;
+            former.end(false);
+        }
+        if (state instanceof Closed) {
+            return;
+        }
+        if (leading != null && !leadership.isSuspended()) {
+            lead(leading.epoch());
         } else {
-            made.term.end(running > 0);
+            followed.check();
+        }
+    }
+
+    private void warnOf(@Nullable String problem) {
+        if (problem != null && !storeFails && leads() && plan.needsRecord()) {
+            LOG.warn("{} may be delayed, because its record cannot be used: {}", job.name(), problem);
+        }
+        storeFails = problem != null;
+    }
+
+    private void lead(long epoch) {
+        if (epoch != state.epoch() || (store != null && store.isOvertaken())) {
+            boolean isStored = release().isDone() || !plan.needsRecord();
+            if (!isStored || isOccupied() || !isFree.getAsBoolean()) {
+                return;
+            }
+            state = new Reading(epoch, environment.nanoTime());
+            store = records == null ? null : new ScheduleStore(records, name, environment, this::wake);
+            if (store != null) {
+                store.retry();
+            }
+        }
+        if (state instanceof Reading reading && hasRead(reading)) {
+            state = new Waiting(epoch, new ScheduleTerm(job, plan, controls, store, uptime(), former));
+        }
+        if (state instanceof Claiming claiming && controls.isPaused() && !claiming.claim.isRequested()) {
+            giveBack();
+        } else if (state instanceof Claiming claiming && claiming.term.hasExpired(claiming.claim)) {
+            claiming.term.giveUp(claiming.claim.tick().due(), "the configuration store has not recorded it in time");
+            state = new Waiting(epoch, claiming.term);
+        }
+        if (state instanceof Waiting waiting) {
+            followed.reset();
+            if (!isOccupied()) {
+                waiting.term.settle();
+            }
+            if (!isDue()) {
+                waiting.term.save(isAtWork());
+            }
+        }
+    }
+
+    /** Carries out the run that is due, if this instance leads, and returns when the method has returned. */
+    private void check() {
+        Leadership.Leading leading = leadership.leading();
+        synchronized (this) {
+            observe(leading);
+            isHeldUp = state instanceof Claiming || (state instanceof Waiting waiting && waiting.term.isDue());
+            if (leading == null || !leads() || !isDue()) {
+                return;
+            }
+        }
+        Registration counted = leadership.begin(Thread.currentThread(), () -> {}, this::stored);
+        try {
+            // A former leader must not claim a run. Without a claim, the job's own confirmation is enough.
+            Claiming made = plan.isFrequent() || leading.isValid() ? claim() : null;
+            if (made != null && awaitStored(made.claim) && begin(made)) {
+                carryOut(made, leading);
+            }
+        } finally {
+            counted.close();
+        }
+    }
+
+    /** Lets the next leader read what a check has written. */
+    private CompletableFuture<?> stored() {
+        return leadership.within(ScheduleStore.USUAL_WAIT, List.of(written()));
+    }
+
+    private synchronized @Nullable Claiming claim() {
+        if (state instanceof Waiting waiting && isDue()) {
+            state = new Claiming(waiting.epoch, waiting.term, waiting.term.claim());
+        }
+        return state instanceof Claiming claiming ? claiming : null;
+    }
+
+    /** Waits only for a moment, because other jobs may need the thread. A later check continues. */
+    private boolean awaitStored(ScheduleTerm.Claim claim) {
+        Duration left = ScheduleStore.USUAL_WAIT.minusNanos(environment.nanoTime() - claim.madeNanos());
+        if (!claim.stored().isDone() && !left.isNegative() && !isStoreFailing()) {
+            environment.join(leadership.within(left, List.of(claim.stored())));
+        }
+        return claim.stored().getNow(false);
+    }
+
+    /** Returns false if the claim has been given back or taken meanwhile. */
+    private synchronized boolean begin(Claiming made) {
+        if (!made.equals(state)) {
+            return false;
+        }
+        state = new Waiting(made.epoch, made.term);
+        running++;
+        return true;
+    }
+
+    private void carryOut(Claiming made, Leadership.Leading leading) {
+        Tick tick = made.claim.tick();
+        if (overlaps()) {
+            wake(); // another thread takes the next run
+        }
+        if (made.claim.isRequested()) {
+            LOG.info("{}: runs now, as an operator has asked", job.name());
+
+        } else if (plan.catchUp() != null
+                && (tick.attempt() > 1 || made.term.now().isAfter(tick.due().plus(NOTABLE_DELAY)))) {
+            LOG.info("{}: makes up for the run of {}, attempt {}", job.name(), tick.due(), tick.attempt());
+        }
+        RunPolicy.Ending ending = RunPolicy.Ending.FAILED;
+        try {
+            runner.work().accept(tick);
+            ending = ending(tick, leading, false);
+        } catch (RuntimeException | Error e) {
+            if (!tick.isAnswered()) {
+                job.failedToBegin(e);
+            }
+            if (plan.catchUp() == null) {
+                throw e; // to the scheduler's error handler
+            }
+            ending = ending(tick, leading, true);
+            if (ending == RunPolicy.Ending.FAILED && tick.refusal() == null) {
+                LOG.warn(
+                        "{}: attempt {} of {} for the run of {} has failed",
+                        job.name(),
+                        tick.attempt(),
+                        AtLeastOnce.MOST_ATTEMPTS,
+                        tick.due(),
+                        e);
+            }
+        } finally {
+            end(made, ending);
+        }
+    }
+
+    /** With a catch-up, a run is finished only if its leadership has lasted, as it does in a stop's grace period. */
+    private RunPolicy.Ending ending(Tick tick, Leadership.Leading leading, boolean hasThrown) {
+        RunResult.Outcome outcome = tick.outcome();
+        if (outcome == RunResult.Outcome.INTERRUPTED || outcome == RunResult.Outcome.LOST) {
+            return RunPolicy.Ending.CUT_SHORT;
+        } else if (hasThrown || outcome == RunResult.Outcome.TIMED_OUT) {
+            return RunPolicy.Ending.FAILED;
+        }
+        boolean hasLasted = plan.catchUp() == null
+                || (leading.equals(leadership.source().current())
+                        && leadership.source().isLeader());
+        return hasLasted ? RunPolicy.Ending.FINISHED : RunPolicy.Ending.CUT_SHORT;
+    }
+
+    private synchronized void end(Claiming made, RunPolicy.Ending ending) {
+        Tick tick = made.claim.tick();
+        tick.returned();
+        running--;
+        boolean isSkipped = tick.refusal() == Job.Refusal.BUSY && plan.catchUp() == null && !made.claim.isRequested();
+        if (tick.refusal() == null || isSkipped) {
+            made.term.ended(made.claim, isSkipped ? RunPolicy.Ending.CUT_SHORT : ending);
+            isHeldUp = ending == RunPolicy.Ending.CUT_SHORT;
+        } else {
+            made.term.giveBack(made.claim);
+        }
+        if (detached == null || !detached.isAtWork()) {
+            detached = tick.refusal() == null && tick.outcome() == null ? tick : null;
+        }
+        if (made.term == state.term()) {
+            made.term.save(isAtWork() || state instanceof Claiming);
+        } else {
+            made.term.end(isAtWork());
+        }
+        if (made.claim.isRequested()) {
+            written().thenRun(controls::announce);
         }
     }
 
     private void giveBack() {
-        Claim made = claim;
-        if (made != null) {
-            claim = null;
-            made.term.rewind(made.before);
-            made.term.save(running > 0);
+        if (state instanceof Claiming made) {
+            state = new Waiting(made.epoch, made.term);
+            made.term.giveBack(made.claim);
+            made.term.save(isAtWork());
         }
     }
 
     @Override
     public synchronized CompletableFuture<?> release() {
-        ScheduleTerm ending = term;
-        epoch = -1;
-        term = null;
+        giveBack();
+        ScheduleTerm ending = state.term() != null || detached == null ? state.term() : former;
         if (ending != null) {
             former = ending;
-            giveBack();
-            ending.end(running > 0);
+            ending.end(isAtWork());
         }
+        state = state instanceof Closed ? state : new Following();
         return written();
     }
 
-    private synchronized CompletableFuture<?> written() {
-        return store == null ? CompletableFuture.completedFuture(null) : store.written();
-    }
-
-    @Override
-    public synchronized long nanosToNextCheck() {
-        // A leader that a blue-green switch has held back begins without a change of its group.
-        long longest = written().isDone() && !leadership.isVacant() ? IDLE_NANOS : RETRY_NANOS;
-        if (running > 0 && !overlaps()) {
-            return longest;
-        }
-        if (leads && (term == null || isHeldUp)) {
-            return RETRY_NANOS;
-        }
-        Duration next = leads && term != null ? term.untilNext() : followed.untilNextCheck();
-        return next == null ? longest : Math.min(longest, TimeUnit.NANOSECONDS.convert(next));
-    }
-
-    @Override
-    public synchronized @Nullable Instant nextDue() {
-        Instant now = environment.now();
-        Duration blocked = job.blockedFor();
-        if (blocked != null) {
-            return schedule.next(now.minus(blocked));
-        }
-        if (term == null) {
-            return followed.nextDue();
-        }
-        Duration next = claim != null ? Duration.between(term.now(), claim.due) : term.untilNext();
-        return next == null ? null : environment.now().plus(next);
+    /** Begins no further run. One that has begun goes on. */
+    synchronized void close() {
+        timer.close();
+        release();
+        state = new Closed();
     }
 }

@@ -8,19 +8,28 @@
  * <ol>
  * <li>An instance takes part in the election of a name as its {@code Candidacy} says. {@code JobLeadership} shows the
  *     result to the jobs: this instance leads, another one does, or none does yet.
- * <li>A {@code Schedule} says when runs are due: a {@code CronSchedule} or an {@code Interval}.
- * <li>{@code JobTimer} checks the {@code DueRuns} of a schedule on the application's scheduler, when a run is due and
- *     when the leadership changes.
- * <li>{@code ScheduledRuns} begins each run at most once. A new leader reads the {@code ScheduleRecord} through
- *     {@code ScheduleStore}, and {@code ScheduleTerm} continues from there. The others have a {@code FollowedSchedule}.
- * <li>{@code CatchUpRuns} instead carries out each run at least once, with a {@code RunRecord}.
- * <li>The method is called with a {@code Tick}, or by the application. {@code Job} admits both, one at a time, and has
- *     the figures for operators.
- * <li>At a stop, {@code JobLeadership.suspend} lets the calls end. Then that leadership is transferred.
+ * <li>{@code JobEngine.schedule} takes a {@code JobPlan}, with a {@code CronSchedule} or an {@code Interval}.
+ * <li>{@code JobTimer} checks its {@code ScheduledRuns} on the application's scheduler, when a run is due and when the
+ *     leadership changes. That class has the states.
+ * <li>A new leader reads the {@code ScheduleRecord} through {@code ScheduleStore}, and {@code ScheduleTerm} continues
+ *     its {@code Progress}. The others have a {@code FollowedSchedule}.
+ * <li>The method is called with a {@code Tick}, or by the application. {@code Job} admits both, one at a time, applies
+ *     the time limit, and adds the result to its {@code RunHistory}.
+ * <li>The {@code RunPolicy} decides what follows: {@code AtMostOnce} or {@code AtLeastOnce}.
+ * <li>{@code Resignation} transfers the election if this leader cannot do its jobs. At a stop, {@code
+ *     JobLeadership.suspend} lets the calls end first.
  * </ol>
  *
- * <p>In the Spring Boot starter, {@code internal.scheduling} makes timers of {@code @Scheduled}, and {@code
- * internal.methods} passes each call of a {@code @LeaderOnly} method through its {@code Job}.
+ * <p>For plain Java, {@code NodeJobs} has the threads, and {@code TaskCall} calls the task. In the Spring Boot starter,
+ * {@code internal.scheduling} makes plans of {@code @Scheduled}, and {@code internal.methods} passes each call of a
+ * {@code @LeaderOnly} method through its {@code Job}.
+ *
+ * <h2>Operators</h2>
+ *
+ * <p>{@code JobBoard} shows and controls all jobs. Pauses and requests are in the {@code JobCatalog}, one record that
+ * every instance watches, and reach a schedule as its {@code JobControls}. They are not in the schedule's record,
+ * because only its leader writes that, and a released version would drop them. {@code JobListing} enters each
+ * instance's jobs, which tells a removed job from one whose instances are down.
  *
  * <h2>A job's patience</h2>
  *

@@ -283,6 +283,14 @@ public final class SimulatedProcess implements Environment {
     }
 
     @Override
+    public void interrupt(Thread thread) {
+        SimulatedThread occupant = simulator.occupantOf(thread);
+        if (occupant != null) {
+            occupant.interrupt();
+        }
+    }
+
+    @Override
     public void waitOn(Object monitor, long nanos) throws InterruptedException {
         if (!Thread.holdsLock(monitor)) {
             throw new IllegalMonitorStateException("the caller does not hold the monitor of " + monitor);

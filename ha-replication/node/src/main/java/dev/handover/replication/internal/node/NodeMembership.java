@@ -70,6 +70,9 @@ public final class NodeMembership {
     /** Attributes that are announced if there is room for them. Guarded by the lock. */
     private final Map<String, String> hints = new TreeMap<>();
 
+    /** Elections that this node has given up, because it could not do their jobs. */
+    private final Set<GroupId> avoided = new TreeSet<>();
+
     private volatile boolean draining;
     private @Nullable Registration memberWatch;
     private Registration forgetting = () -> {};
@@ -133,6 +136,19 @@ public final class NodeMembership {
         decline(group, stopped);
     }
 
+    /** Announces that other nodes should lead the group, or withdraws that. */
+    void avoid(GroupId group, boolean avoids) {
+        lock.lock();
+        try {
+            if ((avoids ? avoided.add(group) : avoided.remove(group))
+                    && !node.shutdown().hasBegun()) {
+                announce();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private void decline(GroupId group, Set<GroupId> groups) {
         lock.lock();
         try {
@@ -167,6 +183,10 @@ public final class NodeMembership {
         TreeMap<String, String> all = new TreeMap<>(node.options().attributes());
         Set<GroupId> unwanted = new TreeSet<>(declined);
         unwanted.addAll(stopped);
+        // With more, the node would decline all its groups.
+        avoided.stream()
+                .limit(Math.max(0, LeaderRanks.MOST_DECLINED - unwanted.size()))
+                .forEach(unwanted::add);
         if (!unwanted.isEmpty()) {
             all.put(LeaderRanks.DECLINES, LeaderRanks.declining(unwanted));
         }

@@ -3,12 +3,14 @@ package dev.handover.replication.internal.node;
 import dev.handover.GroupId;
 import dev.handover.LastCopyException;
 import dev.handover.Registration;
+import dev.handover.coordination.MemberAttributes;
 import dev.handover.internal.ApplicationFutures;
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.replica.LeaderWork;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.threads.ClosingThread;
+import dev.handover.replication.internal.values.JobPort;
 import dev.handover.replication.internal.values.SharedResources;
 import dev.handover.replication.protocol.ReplicaLimit;
 import java.time.Duration;
@@ -42,12 +44,21 @@ public final class NodeShutdown {
 
     private final NodeRuntime node;
     private final Environment environment;
+    private final JobPort jobs;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
     NodeShutdown(NodeRuntime node) {
         this.node = node;
         environment = node.environment();
+        jobs = new JobPort(
+                node.options().timeouts().drain(),
+                node.options().attributes().getOrDefault(MemberAttributes.VERSION, ""),
+                (group, avoids) -> node.membership().avoid(group, avoids));
+    }
+
+    public JobPort jobs() {
+        return jobs;
     }
 
     /** Returns whether closing has begun or is complete. */
@@ -59,7 +70,7 @@ public final class NodeShutdown {
 
     /** Stops groups in order, together. Blocks, except on one of the node's own threads, where it only begins. */
     public void leave(List<Replica> replicas) {
-        replicas.forEach(replica -> replica.shutdown().leaderWork().closedByThisThread());
+        replicas.forEach(this::closedByThisThread);
         ClosingThread.run(environment, threadName(), !node.isOwnThread(), () -> {
             stopAll(replicas);
             leaveNow(replicas);
@@ -68,6 +79,12 @@ public final class NodeShutdown {
 
     public void leave(Replica replica) {
         leave(List.of(replica));
+    }
+
+    /** A task or a job that closes its own replica cannot end first. */
+    private void closedByThisThread(Replica replica) {
+        replica.shutdown().leaderWork().closedByThisThread();
+        jobs.stop(replica.group());
     }
 
     private String threadName() {
@@ -79,6 +96,7 @@ public final class NodeShutdown {
         List<CompletableFuture<Void>> deliveries =
                 leaving.stream().map(this::finishDelivery).toList();
         endTasks(leaving, Long.MAX_VALUE);
+        leaving.forEach(replica -> environment.join(jobs.stop(replica.group())));
         deliveries.forEach(environment::join);
         releaseLocks(leaving);
         List<Replica> inSync = leaving.stream()
@@ -224,8 +242,12 @@ public final class NodeShutdown {
             }
             CompletableFuture<Void> done = new CompletableFuture<>();
             Runnable prepare = () -> replica.shutdown().prepareStop(done, timeout.toNanos());
+            CompletableFuture<?> runs = environment
+                    .timers()
+                    .completeOnTimeout(
+                            jobs.stop(replica.group()).copy(), null, timeout.toNanos(), TimeUnit.NANOSECONDS);
             CompletableFuture<Void> idle =
-                    CompletableFuture.allOf(finishDelivery(replica), endTasksSoon(replica, timeout));
+                    CompletableFuture.allOf(finishDelivery(replica), endTasksSoon(replica, timeout), runs);
             all.add(idle.thenCompose(finished -> {
                 if (!node.loop().tryRun(prepare)) {
                     done.complete(null); // the node is closed
@@ -255,7 +277,7 @@ public final class NodeShutdown {
      * Closes the node, or waits until another thread has closed it. On one of the node's own threads, it only begins.
      */
     public void close() {
-        node.replicas().forEach(replica -> replica.shutdown().leaderWork().closedByThisThread());
+        node.replicas().forEach(this::closedByThisThread);
         if (!closing.compareAndSet(false, true)) {
             if (!node.isOwnThread()) {
                 environment.join(closed);
@@ -287,12 +309,14 @@ public final class NodeShutdown {
     private void closeNow() {
         endWatches();
         try {
+            CompletableFuture<?> unlisted = jobs.leave();
             stopAll(node.replicas());
             leaveNow(List.copyOf(node.replicas()));
             if (!node.connected().isEmpty()) {
                 // Handling lost connections earlier would delay the other nodes.
                 environment.park(DISCONNECT_DELAY.toNanos());
             }
+            environment.join(unlisted);
             node.unwatch();
             node.peers().leave();
             closeTransport();
@@ -320,6 +344,7 @@ public final class NodeShutdown {
     }
 
     private void closeStore() {
+        jobs.close();
         node.extensions().close();
         if (SharedResources.of(environment).release(node.configurationStore())) {
             node.configurationStore().close();

@@ -41,7 +41,7 @@ public final class LeaderRanks {
 
     private static final int HASH_LENGTH = 4;
     private static final int HASHES = 36 * 36 * 36 * 36;
-    private static final int MOST_DECLINED = 51;
+    public static final int MOST_DECLINED = 51;
     private static final String ALL = "*";
 
     private LeaderRanks() {}
@@ -71,6 +71,11 @@ public final class LeaderRanks {
             ranks.put(member.node(), rank(member.attributes(), group) + favour + (slow.test(member.node()) ? SLOW : 0));
         }
         return ranks;
+    }
+
+    /** Returns whether a node with this rank is favoured, as those of the live colour are. */
+    public static boolean isFavoured(int rank) {
+        return rank > ZONE_BONUS + HIGHEST_PRIORITY;
     }
 
     /** Returns the nodes that are slow or drain, given ranks without favours. */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
@@ -18,15 +19,16 @@ final class JobGracePeriod {
     static final Duration DEFAULT_PHASE_TIMEOUT = Duration.ofSeconds(30);
     static final Duration DEFAULT_DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final String AWAIT = "spring.task.scheduling.shutdown.await-termination";
+    private static final List<String> AWAITS = List.of(
+            "spring.task.scheduling.shutdown.await-termination", "spring.task.execution.shutdown.await-termination");
     /** Spring's schedulers have only setters for these times, which are in milliseconds. */
     private static final List<String> FIELDS = List.of("awaitTerminationMillis", "taskTerminationTimeout");
 
     private JobGracePeriod() {}
 
     /**
-     * Returns the longest time that is set for Handover or for a scheduler. If none is, the time-out of a shutdown
-     * phase counts, if that is set.
+     * Returns the longest time that is set for Handover, a scheduler or an executor. If none is, the time-out of a
+     * shutdown phase counts, if that is set.
      */
     static Duration of(ApplicationContext context, @Nullable Duration drainTimeout) {
         Binder settings = Binder.get(context.getEnvironment());
@@ -35,12 +37,16 @@ final class JobGracePeriod {
         if (drainTimeout != null) {
             set.add(drainTimeout);
         }
-        if (settings.bind(AWAIT, Boolean.class).orElse(false)) {
-            set.add(settings.bind(AWAIT + "-period", Duration.class)
-                    .orElse(Objects.requireNonNullElse(phase, DEFAULT_PHASE_TIMEOUT)));
+        for (String await : AWAITS) {
+            if (settings.bind(await, Boolean.class).orElse(false)) {
+                set.add(settings.bind(await + "-period", Duration.class)
+                        .orElse(Objects.requireNonNullElse(phase, DEFAULT_PHASE_TIMEOUT)));
+            }
         }
-        for (TaskScheduler scheduler :
-                context.getBeansOfType(TaskScheduler.class, false, false).values()) {
+        List<Object> runners = new ArrayList<>(
+                context.getBeansOfType(TaskScheduler.class, false, false).values());
+        runners.addAll(context.getBeansOfType(Executor.class, false, false).values());
+        for (Object scheduler : runners) {
             for (String name : FIELDS) {
                 Field field = ReflectionUtils.findField(scheduler.getClass(), name, long.class);
                 if (field != null

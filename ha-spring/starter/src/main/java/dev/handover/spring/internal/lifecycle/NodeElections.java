@@ -2,6 +2,7 @@ package dev.handover.spring.internal.lifecycle;
 
 import dev.handover.GroupId;
 import dev.handover.jobs.internal.Candidacy;
+import dev.handover.jobs.internal.NodeJobs;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.HaNode;
@@ -160,6 +161,14 @@ public final class NodeElections implements ApplicationListener<HandoverLifecycl
         boolean isNeeded = hasOtherMethods || !own.isDisposable() || log == null || log.joined() != null;
         if (Candidacy.of(false, isNeeded) == Candidacy.NONE) {
             dormant.add(name);
+        }
+    }
+
+    /** Notes that the application has a job which only other instances schedule, so that it is missed without them. */
+    public void expectJob(String name, String method) {
+        HaNode own = node.getIfUnique();
+        if (own != null && !properties.archive().rehearse()) {
+            NodeJobs.of(own).engine().expect(name, method);
         }
     }
 

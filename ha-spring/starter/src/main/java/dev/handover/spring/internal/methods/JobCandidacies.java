@@ -24,6 +24,15 @@ final class JobCandidacies {
         boolean hasScheduler =
                 beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false).length > 0;
         EmbeddedValueResolver values = new EmbeddedValueResolver(beans);
+        beans.getBeanProvider(JobMethods.class)
+                .ifAvailable(known -> known.declare(
+                        byName.values().stream().flatMap(List::stream).toList()));
+        if (!hasScheduler && elections != null) {
+            byName.forEach((name, methods) -> methods.stream()
+                    .filter(method -> !name.isEmpty() && !PartitionMethods.isPerPartition(method))
+                    .filter(method -> !JobMethod.schedules(method).isEmpty())
+                    .forEach(method -> elections.expectJob(name, JobMethod.label(method))));
+        }
         List<String> declined = new ArrayList<>();
         byName.forEach((name, methods) -> {
             List<Scheduled> schedules = methods.stream()

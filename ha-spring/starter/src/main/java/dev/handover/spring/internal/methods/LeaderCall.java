@@ -3,8 +3,11 @@ package dev.handover.spring.internal.methods;
 import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
 import dev.handover.Registration;
+import dev.handover.internal.Environment;
 import dev.handover.internal.RefusedEpoch;
+import dev.handover.jobs.internal.Interruption;
 import dev.handover.jobs.internal.Job;
+import dev.handover.jobs.internal.RunResult;
 import dev.handover.jobs.internal.Tick;
 import dev.handover.leadership.Leadership;
 import dev.handover.logging.Loggers;
@@ -12,6 +15,7 @@ import dev.handover.spring.LeaderOnly;
 import dev.handover.spring.internal.lifecycle.InstanceColour;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -43,8 +47,9 @@ final class LeaderCall {
     private final InstanceColour colour;
     private final boolean handlesMessage = MessageScope.isOpen();
     private final @Nullable LeaderCall outer = CURRENT.get();
-    private final Interruption interruption = new Interruption();
+    private final Interruption interruption = new Interruption(Environment.SYSTEM);
     private volatile boolean wasAskedToEnd;
+    private volatile Job.@Nullable Run admitted;
 
     /** @param scheduled null for a call of the application */
     LeaderCall(
@@ -128,6 +133,9 @@ final class LeaderCall {
     /** Returns the run; null if the method does not run. All but ticks wait for a leader and their turn. */
     Job.@Nullable Run admit() {
         Tick tick = scheduled == null ? null : scheduled.tick();
+        if (scheduled == null && outer == null) {
+            target.warnIfScheduledElsewhere();
+        }
         boolean isNested = outer != null && outer.leadership.source().equals(leadership.source());
         boolean canBeLed = tick != null
                 || leadership.jobs().isSuspended()
@@ -138,7 +146,7 @@ final class LeaderCall {
         Job.Admission admission = job.admit(tick, isNested, interruption::interrupt);
         counts.count(leadership.name(), label(), admission instanceof Job.Run);
         if (tick == null && admission == Job.Refusal.NO_LEADER) {
-            counts.measure(job);
+            counts.measure(job, leadership.engine().board());
             job.giveUp(
                     canBeLed
                             ? "a call is given up, because no leader was elected and confirmed in time ("
@@ -146,58 +154,78 @@ final class LeaderCall {
                                     + "). Check the other instances and the configuration store"
                             : "a call is given up, because the group is joined only when the application is ready. Make it at"
                                     + " the ApplicationReadyEvent, or set handover.join=start for an ApplicationRunner");
-        } else if (scheduled != null
-                && !scheduled.equals(ScheduledCall.current())
+        } else if (tick != null
+                && !Objects.equals(scheduled, ScheduledCall.current())
                 && admission instanceof Job.Refusal
                 && admission != Job.Refusal.BUSY) {
-            reportLoss("the leadership has ended while a run waited for its @Async executor");
+            reportLoss(tick, "the leadership has ended while it waited for its @Async executor");
+        } else if (scheduled != null && tick == null && admission == Job.Refusal.NOT_LEADER) {
+            LOG.info("{}: its run after the start is skipped, because this instance does not lead", label());
         }
-        return admission instanceof Job.Run run ? run : null;
+        if (admission instanceof Job.Run run) {
+            admitted = run;
+            run.whenTimedOut(() -> report(true));
+        }
+        return admitted;
     }
 
     /** Ends the interrupts of the calling thread. */
     void leaveThread() {
-        interruption.end(outer == null); // an outer call may not have seen its interrupt yet
+        // An outer call may not have seen its interrupt yet, but this call's time limit is not meant for it.
+        interruption.end(outer == null || (hasTimedOut() && !outer.isInterrupted()));
     }
 
     /** Ends a run whose work was on this thread. */
-    void end(Job.Run run, boolean hasReturned) {
+    void end(Job.Run run, @Nullable Throwable failure) {
         leaveThread();
-        if (isInterrupted()) {
-            reportLoss("a run was interrupted, because this instance stops or no longer leads. At a stop, a longer"
-                    + " handover.drain-timeout lets it finish");
+        if (finish(run, failure) == RunResult.Outcome.INTERRUPTED && isInterrupted()) {
+            LOG.info(
+                    "{}: a run was interrupted, because this instance stops or no longer leads. At a stop, a longer"
+                            + " handover.drain-timeout lets it finish",
+                    label());
         }
-        Tick tick = scheduled == null ? null : scheduled.tick();
-        if (tick != null && hasReturned && !isInterrupted() && !wasAskedToEnd) {
-            tick.complete();
-        }
-        finish(run, hasReturned && !isInterrupted());
     }
 
     /** Ends a run, and reports it to the switch. A run that the leadership has cut short proves nothing. */
-    void finish(Job.Run run, boolean succeeded) {
-        boolean isCutShort = isInterrupted()
-                || wasAskedToEnd
-                || (!succeeded && !run.leading().equals(leadership.source().current()));
-        run.end(succeeded);
-        if (!isCutShort && target.caller() != Caller.HTTP) { // a request is recorded by its route
-            colour.recordRun(label(), !succeeded);
+    RunResult.Outcome finish(Job.Run run, @Nullable Throwable failure) {
+        RunResult.Outcome outcome = run.end(failure, Job.Disturbance.of(isInterrupted(), wasAskedToEnd));
+        if (outcome == RunResult.Outcome.SUCCEEDED || outcome == RunResult.Outcome.FAILED) {
+            report(outcome.isFailure());
+        }
+        return outcome;
+    }
+
+    private void report(boolean failed) {
+        if (target.caller() != Caller.HTTP) { // a request is recorded by its route
+            colour.recordRun(label(), failed);
         }
     }
 
+    private boolean hasTimedOut() {
+        Job.Run run = admitted;
+        return run != null && run.hasTimedOut();
+    }
+
+    IllegalStateException timedOut(@Nullable Throwable cause) {
+        return new IllegalStateException(
+                label() + " has exceeded its timeLimit. A transaction that was open is rolled back, and earlier ones"
+                        + " stay. Find what it has waited for, or raise the limit",
+                cause);
+    }
+
     private boolean isValid(Leadership.Leading leading) {
-        boolean isValid = !isInterrupted() && leading.isValid();
-        for (LeaderCall call = this; call != null && !isValid; call = call.outer) {
+        boolean isValid = !isInterrupted() && !hasTimedOut() && leading.isValid();
+        for (LeaderCall call = this; call != null && !isValid && !hasTimedOut(); call = call.outer) {
             call.wasAskedToEnd = true;
         }
         return isValid;
     }
 
-    private void reportLoss(String explanation) {
-        if (scheduled != null && !scheduled.isFrequent() && !mustFinish()) {
-            job.giveUp(explanation);
+    private void reportLoss(Tick tick, String reason) {
+        if (tick.canBeLost()) {
+            job.miss(tick.due(), reason);
         } else {
-            LOG.info("{}: {}", label(), explanation);
+            LOG.info("{}: a run is skipped, because {}", label(), reason);
         }
     }
 
@@ -286,7 +314,10 @@ final class LeaderCall {
                 leader(now));
     }
 
-    NotLeaderException rolledBack() {
+    RuntimeException rolledBack() {
+        if (hasTimedOut()) {
+            return timedOut(null);
+        }
         return NotLeaderException.whileAtWork(
                 "the transaction is rolled back, because " + label() + " was interrupted in it: this instance stops or"
                         + " no longer leads '" + leadership.name() + "'. Its earlier transactions stay",
@@ -330,7 +361,7 @@ final class LeaderCall {
      */
     Future<?> whileLeading(Future<?> work, Job.Run run) {
         if (work.isDone()) {
-            end(run, !Futures.completable(work).isCompletedExceptionally());
+            Futures.completable(work).whenComplete((value, failure) -> end(run, failure));
             return work;
         }
         Leadership.Leading leading = run.leading();
@@ -341,7 +372,7 @@ final class LeaderCall {
             work.cancel(true);
         });
         Futures.completable(work).whenComplete((value, failure) -> {
-            finish(run, failure == null);
+            finish(run, failure);
             watched.close();
             reportRefusal(leading, failure);
             if (failure == null) {

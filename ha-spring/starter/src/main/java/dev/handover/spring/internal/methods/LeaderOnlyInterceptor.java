@@ -2,6 +2,7 @@ package dev.handover.spring.internal.methods;
 
 import dev.handover.NotLeaderException;
 import dev.handover.jobs.internal.Job;
+import dev.handover.jobs.internal.JobBoard;
 import dev.handover.logging.Loggers;
 import dev.handover.spring.LeaderOnly;
 import dev.handover.spring.internal.lifecycle.InstanceColour;
@@ -27,7 +28,7 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
         void count(String name, String method, boolean ran);
 
         /** Adds the meters of a job, unless it has them. */
-        default void measure(Job job) {}
+        default void measure(Job job, JobBoard board) {}
     }
 
     private final Supplier<LeadershipSources> sources;
@@ -113,14 +114,20 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
                 return call.whileLeading(work, run);
             }
         } catch (Throwable e) {
-            call.end(run, false);
+            call.end(run, e);
+            if (run.hasTimedOut()) {
+                throw call.timedOut(e);
+            }
             boolean isOwn = e instanceof InterruptedException || e instanceof NotLeaderException;
             if (isOwn && call.isInterrupted() && call.isScheduled() && !call.mustFinish()) {
                 return nothing(type); // the scheduler would log an error in each deployment
             }
             throw e;
         }
-        call.end(run, true);
+        call.end(run, null);
+        if (run.hasTimedOut()) {
+            throw call.timedOut(null);
+        }
         if (call.mustFinish() && call.isInterrupted()) {
             throw call.ended(run.leading()); // it may have returned early, so the run is not finished
         }

@@ -3,7 +3,9 @@ package dev.handover.spring.internal.methods;
 import dev.handover.GroupId;
 import dev.handover.Registration;
 import dev.handover.internal.Environment;
+import dev.handover.jobs.internal.JobEngine;
 import dev.handover.jobs.internal.JobLeadership;
+import dev.handover.jobs.internal.NodeJobs;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.replication.GroupLeadership;
@@ -42,6 +44,9 @@ public final class LeadershipSources implements DisposableBean {
     private final ListableBeanFactory beans;
     private final boolean unprotectedAllowed;
     private final @Nullable RunningJobs jobs;
+    /** Serves an application without a node. */
+    private final JobEngine ownEngine = new JobEngine(Environment.SYSTEM);
+
     private final LeadershipTerms terms = new LeadershipTerms();
     private final Map<String, List<Named>> partitions = new ConcurrentHashMap<>();
     private final Map<String, Named> named = new ConcurrentHashMap<>();
@@ -62,7 +67,11 @@ public final class LeadershipSources implements DisposableBean {
      * @param beforeCall prepares a call of the application; false if waiting for a leader would be in vain
      */
     public record Named(
-            JobLeadership jobs, LeadershipTerms terms, CompletableFuture<?> joined, BooleanSupplier beforeCall) {
+            JobLeadership jobs,
+            JobEngine engine,
+            LeadershipTerms terms,
+            CompletableFuture<?> joined,
+            BooleanSupplier beforeCall) {
         public String name() {
             return jobs.name();
         }
@@ -136,6 +145,7 @@ public final class LeadershipSources implements DisposableBean {
     /** A command joins the partitions. They may lead from then on, so their jobs must not wait for a long start. */
     private Named addPartition(ReplicatedLog log) {
         Named partition = add(log.group().value(), log.leadership(), null);
+        partition.engine.pin(partition.jobs);
         if (log instanceof ManagedLog managed) {
             managed.whenJoined(() -> partition.joined().complete(null));
         }
@@ -155,6 +165,7 @@ public final class LeadershipSources implements DisposableBean {
     private Named add(String name, LeadershipSource source, @Nullable NodeElections elections) {
         Named made = named(name, source, elections); // outside the map's lock, because it may create beans
         return named.computeIfAbsent(name, added -> {
+            made.engine.add(made.jobs);
             if (jobs != null
                     && (made.source() instanceof GroupLeadership
                             || ZooKeeperTypes.ELECTION.isInstance(made.source()))) {
@@ -183,17 +194,27 @@ public final class LeadershipSources implements DisposableBean {
                 || !(source instanceof GroupLeadership group)
                 || !group.log().status().self().node().equals(node.id())) {
             JobLeadership plain = JobLeadership.of(name, source, Environment.SYSTEM);
-            return new Named(plain, terms, CompletableFuture.completedFuture(null), () -> true);
+            return new Named(
+                    plain,
+                    source instanceof Everywhere ? ownEngine : engine(),
+                    terms,
+                    CompletableFuture.completedFuture(null),
+                    () -> true);
         }
         CompletableFuture<Void> joined = running.joined().copy();
         BooleanSupplier isJoined = () -> node.log(group.log().group()).isPresent();
-        return new Named(JobLeadership.of(name, group, node), terms, joined, () -> {
+        return new Named(JobLeadership.of(name, group, node), engine(), terms, joined, () -> {
             if (elections != null && !isJoined.getAsBoolean()) {
                 elections.joinForCall(name);
                 joined.complete(null); // it may lead from now on, however long the start takes
             }
             return !running.isStarting() || isJoined.getAsBoolean();
         });
+    }
+
+    private JobEngine engine() {
+        HaNode node = beans.getBeanProvider(HaNode.class).getIfUnique();
+        return node == null || node.id() == null ? ownEngine : NodeJobs.of(node).engine(); // a mock has no id
     }
 
     /** Lets a group report its changes to its jobs, which needs no thread. Returns false for other sources. */
@@ -228,5 +249,6 @@ public final class LeadershipSources implements DisposableBean {
     public void destroy() {
         reports.values().forEach(Registration::close);
         terms.close();
+        ownEngine.close();
     }
 }

@@ -39,7 +39,7 @@ final class ReactiveMethods {
                     () -> Optional.ofNullable(call.admit()),
                     found -> found.map(run -> work(call, run))
                             .orElseGet(() -> call.skipsPublisher() ? Flux.empty() : Flux.error(call.elsewhere())),
-                    found -> found.ifPresent(run -> run.end(false)));
+                    found -> found.ifPresent(run -> run.end(null, Job.Disturbance.ASKED_TO_END)));
             return Schedulers.isInNonBlockingThread() // the admission may wait
                     ? work.subscribeOn(Schedulers.boundedElastic())
                     : work;
@@ -52,9 +52,12 @@ final class ReactiveMethods {
         return unless(
                         publisher(call.method(), () -> call.proceed(leading))
                                 .doOnError(failure -> call.reportRefusal(leading, failure)),
-                        failed -> call.whenEnded(leading, failed))
-                .doOnError(failure -> call.finish(run, false))
-                .doOnComplete(() -> call.finish(run, true));
+                        failed -> {
+                            run.whenTimedOut(() -> failed.accept(call.timedOut(null)));
+                            return call.whenEnded(leading, failed);
+                        })
+                .doOnError(failure -> call.finish(run, failure))
+                .doOnComplete(() -> call.finish(run, null));
     }
 
     /**

@@ -9,14 +9,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tick null for a task that runs only once, which waits like a call of the application
  * @param run null without {@code @CatchUp}
- * @param isFrequent whether the next run is due within seconds
  */
 public record ScheduledCall(
-        JobMethod method,
-        LeadershipSources.Named leadership,
-        @Nullable Tick tick,
-        @Nullable ScheduledRun run,
-        boolean isFrequent) {
+        JobMethod method, LeadershipSources.Named leadership, @Nullable Tick tick, @Nullable ScheduledRun run) {
     private static final ThreadLocal<@Nullable ScheduledCall> CURRENT = new ThreadLocal<>();
 
     /** Returns the call that this thread makes; null if there is none, or if its method has begun. */

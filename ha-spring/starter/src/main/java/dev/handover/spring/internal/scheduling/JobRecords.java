@@ -3,6 +3,7 @@ package dev.handover.spring.internal.scheduling;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordStore;
 import dev.handover.jobs.internal.Job;
+import dev.handover.jobs.internal.JobPlan;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.HaNode;
 import dev.handover.spring.ZooKeeperConnectionDetails;
@@ -10,6 +11,7 @@ import dev.handover.spring.internal.properties.HandoverProperties;
 import dev.handover.spring.internal.properties.ZooKeeperTypes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 
@@ -29,7 +31,7 @@ final class JobRecords {
      * Returns the records of the node. An application with a node of its own and another store keeps them in that
      * store, where instances of earlier releases look for them.
      */
-    static RecordStore in(BeanFactory beans) {
+    private static RecordStore in(BeanFactory beans) {
         HaNode node = beans.getBeanProvider(HaNode.class).getIfUnique();
         return node != null
                         && (node.voterStatus().isPresent() || beans.containsBean("handoverNode") || !hasStore(beans))
@@ -38,15 +40,22 @@ final class JobRecords {
     }
 
     /** Returns null if the application has only a leadership of its own, or a store without records. */
-    static @Nullable RecordStore ifAvailable(BeanFactory beans, Job job) {
+    static @Nullable RecordStore of(BeanFactory beans, Job job, JobPlan plan) {
+        if (plan.catchUp() != null) {
+            return in(beans);
+        }
+        if (!plan.needsRecord() && beans.getBeanProvider(HaNode.class).getIfUnique() == null) {
+            return null; // only operators would read it
+        }
         try {
             return in(beans);
         } catch (NoSuchBeanDefinitionException | UnsupportedOperationException e) {
-            LOG.warn(
-                    "{} has a schedule of its own on each instance, so a change of the leader can repeat or lose a run."
-                            + " Give the application a configuration store with records (handover.store): {}",
-                    job.name(),
-                    e.getMessage());
+            LOG.atLevel(plan.needsRecord() ? Level.WARN : Level.DEBUG)
+                    .log(
+                            "{} has a schedule of its own on each instance, so a change of the leader can repeat or lose a run."
+                                    + " Give the application a configuration store with records (handover.store): {}",
+                            job.name(),
+                            e.getMessage());
             return null;
         }
     }

@@ -30,6 +30,7 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProce
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.scheduling.SchedulingAwareRunnable;
@@ -56,6 +57,7 @@ public final class LeaderOnlyScheduling extends ScheduledAnnotationBeanPostProce
     private final Map<String, JobTask> tasks = new ConcurrentHashMap<>();
     private final ThreadLocal<@Nullable String> beanName = new ThreadLocal<>();
     private volatile @Nullable JobMethods methods;
+    private volatile boolean isStopping;
     private @Nullable BeanFactory beans;
     private @Nullable StringValueResolver resolver;
 
@@ -106,9 +108,13 @@ public final class LeaderOnlyScheduling extends ScheduledAnnotationBeanPostProce
             Scheduled parsed = rule == null ? scheduled : withoutZone(scheduled);
             registrar.process(
                     task -> add(name + "." + method.getName(), key -> {
-                        Schedule schedule = rule != null ? rule.schedule() : schedule(task, scheduled);
+                        Function<ZoneId, Schedule> schedule =
+                                rule != null ? zone -> rule.schedule() : schedule(task, scheduled);
                         return new JobTask(
-                                new JobTask.Definition(job, key, schedule, rule, scheduled.scheduler()), task, factory);
+                                new JobTask.Definition(job, key, schedule, rule, scheduled.scheduler()),
+                                task,
+                                factory,
+                                () -> isStopping);
                     }),
                     () -> super.processScheduled(parsed, method, bean));
         }
@@ -131,18 +137,20 @@ public final class LeaderOnlyScheduling extends ScheduledAnnotationBeanPostProce
         return task;
     }
 
-    private @Nullable Schedule schedule(Task task, Scheduled scheduled) {
+    private @Nullable Function<ZoneId, Schedule> schedule(Task task, Scheduled scheduled) {
         if (task instanceof CronTask cron) {
             String name = resolver == null ? scheduled.zone() : resolver.resolveStringValue(scheduled.zone());
-            ZoneId zone = name == null || name.isBlank()
-                    ? ZoneId.systemDefault()
+            ZoneId named = name == null || name.isBlank()
+                    ? null
                     : StringUtils.parseTimeZoneString(name).toZoneId();
-            return CatchUpRule.cron(cron.getExpression(), zone.getId());
+            return zone -> CatchUpRule.cron(
+                    cron.getExpression(),
+                    Objects.requireNonNullElse(named, zone).getId());
         }
         if (task instanceof IntervalTask repeated) {
             Interval interval = new Interval(
                     repeated.getIntervalDuration(), repeated.getInitialDelayDuration(), task instanceof FixedRateTask);
-            return interval.neverRepeats() ? null : interval;
+            return interval.neverRepeats() ? null : zone -> interval;
         }
         return null;
     }
@@ -159,10 +167,18 @@ public final class LeaderOnlyScheduling extends ScheduledAnnotationBeanPostProce
     /** Cancels the next checks at a stop, because a scheduler that awaits its tasks would wait for them. */
     @Override
     public void onApplicationEvent(ApplicationContextEvent event) {
-        super.onApplicationEvent(event);
-        if (event instanceof ContextClosedEvent
-                && event.getApplicationContext().getAutowireCapableBeanFactory() == beans) {
+        boolean isOwn = (event instanceof ContextClosedEvent || event instanceof ContextRefreshedEvent)
+                && event.getApplicationContext().getAutowireCapableBeanFactory() == beans;
+        if (isOwn && event instanceof ContextClosedEvent) {
+            isStopping = true;
             tasks.values().forEach(task -> task.cancel(false));
+        }
+        super.onApplicationEvent(event);
+        if (isOwn
+                && event instanceof ContextRefreshedEvent
+                && !registrar.getScheduledTasks().isEmpty()) {
+            // The registrar lists only the tasks without an annotation.
+            event.getApplicationContext().getBean(JobMethods.class).warnOfConfiguredTasks();
         }
     }
 

@@ -3,8 +3,11 @@ package dev.handover.spring.internal.scheduling;
 import dev.handover.Registration;
 import dev.handover.jobs.internal.JobTimer;
 import dev.handover.logging.Loggers;
+import java.time.ZoneId;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.springframework.scheduling.SchedulingAwareRunnable;
 import org.springframework.scheduling.TaskScheduler;
@@ -32,6 +35,17 @@ record SchedulerAlarms(TaskScheduler scheduler, String qualifier, String label) 
             return () -> {};
         }
         return future == null ? () -> {} : () -> future.cancel(false);
+    }
+
+    /** Returns the zone in which the scheduler reads cron expressions. Spring's router shows it only to triggers. */
+    ZoneId zone() {
+        AtomicReference<ZoneId> zone =
+                new AtomicReference<>(scheduler.getClock().getZone());
+        scheduler.schedule(new Check(() -> {}, this), context -> {
+            zone.set(context.getClock().getZone());
+            return null;
+        });
+        return Objects.requireNonNull(zone.get());
     }
 
     private record Check(Runnable task, SchedulerAlarms alarms) implements SchedulingAwareRunnable {

@@ -1,19 +1,26 @@
-package dev.handover.spring.internal.methods;
+package dev.handover.jobs.internal;
+
+import dev.handover.internal.Environment;
 
 /** Interrupts the thread of one call at most once, and never after the call has ended. Any thread. */
-final class Interruption {
+public final class Interruption {
     private final Thread thread = Thread.currentThread();
+    private final Environment environment;
     private boolean happened;
     private boolean ended;
 
-    synchronized void interrupt() {
+    public Interruption(Environment environment) {
+        this.environment = environment;
+    }
+
+    public synchronized void interrupt() {
         if (!ended && !happened) {
             happened = true;
-            thread.interrupt();
+            environment.interrupt(thread);
         }
     }
 
-    synchronized boolean hasHappened() {
+    public synchronized boolean hasHappened() {
         return happened;
     }
 
@@ -22,7 +29,7 @@ final class Interruption {
      *
      * @param clears whether the thread's next work must not see this interrupt
      */
-    synchronized void end(boolean clears) {
+    public synchronized void end(boolean clears) {
         if (happened && clears && !ended) {
             Thread.interrupted();
         }

@@ -1,0 +1,64 @@
+package dev.handover.jobs.internal;
+
+import dev.handover.internal.Environment;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** What operators want of one schedule, as far as this instance knows. Any thread. */
+final class JobControls {
+    private final @Nullable JobListing listing;
+    private final String id;
+    private final Environment environment;
+    private final BooleanSupplier takesRequests;
+
+    /**
+     * @param listing null if the application has no node, and therefore no operators
+     * @param takesRequests true for one of the job's schedules
+     */
+    JobControls(@Nullable JobListing listing, String id, Environment environment, BooleanSupplier takesRequests) {
+        this.listing = listing;
+        this.id = id;
+        this.environment = environment;
+        this.takesRequests = takesRequests;
+    }
+
+    private @Nullable CatalogEntry entry() {
+        return listing == null ? null : listing.store().catalog().entries().get(id);
+    }
+
+    /** Returns false while a new instance cannot know of a pause. */
+    boolean areKnown() {
+        return listing == null || listing.store().isKnown();
+    }
+
+    boolean isPaused() {
+        CatalogEntry entry = entry();
+        return entry != null && entry.pause() != null;
+    }
+
+    /** Returns the request for a run; empty if there is none. */
+    String request() {
+        CatalogEntry entry = entry();
+        JobAction request = entry == null || entry.request() == null ? null : entry.requestAt(environment.now());
+        return request != null && takesRequests.getAsBoolean() ? request.encode() : "";
+    }
+
+    long news() {
+        CatalogEntry entry = entry();
+        return entry == null ? 0 : entry.news();
+    }
+
+    /** Removes this request from the catalog, if it is still there. */
+    void served(String request) {
+        if (listing != null && !request.isEmpty() && request.equals(request())) {
+            listing.served(id, request);
+        }
+    }
+
+    /** Lets the other instances read the record. */
+    void announce() {
+        if (listing != null) {
+            listing.announce(id);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package dev.handover.jobs.internal;
+
+import dev.handover.internal.Environment;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Decides when a leader writes the record of a schedule. {@link ScheduledRuns} calls it under its lock. */
+final class RecordWriter {
+    /** Time between two writes of a frequent job that succeeds. */
+    static final Duration QUIET_PERIOD = Duration.ofMinutes(10);
+
+    static final long CLOCK_TOLERANCE_MILLIS = 20;
+
+    /** Shortest time between two reports of failures, so that a flapping job costs no write for each tick. */
+    private static final Duration NEWS_PERIOD = Duration.ofSeconds(10);
+    /** Further failures in a row change nothing for operators, who see them a minute later. */
+    private static final int MOST_ANNOUNCED = 5;
+
+    private final ScheduleStore store;
+    private final JobControls controls;
+    private final Environment environment;
+    private @Nullable ScheduleRecord written;
+    private long writtenNanos;
+    private int announcedFailures;
+    private long announcedNanos;
+    private boolean hasStored;
+
+    RecordWriter(ScheduleStore store, JobControls controls, Environment environment, int failures) {
+        this.store = store;
+        this.controls = controls;
+        this.environment = environment;
+        announcedFailures = Math.min(failures, MOST_ANNOUNCED);
+    }
+
+    /** Returns whether the store is known to have a record of this term. */
+    boolean hasStored() {
+        return hasStored;
+    }
+
+    void offer(ScheduleRecord record) {
+        ScheduleRecord last = written;
+        if (store.reading() == null) {
+            return;
+        }
+        hasStored = hasStored || (last != null && store.written().getNow(false));
+        int failures = Math.min(record.history().failures(), MOST_ANNOUNCED);
+        boolean isNews = failures != announcedFailures && hasPassed(announcedNanos, NEWS_PERIOD);
+        boolean isFirstRun = last != null
+                && last.history().runs().isEmpty()
+                && !record.history().runs().isEmpty();
+        if (last == null || isNews || isFirstRun || differs(record, last)) {
+            written = record;
+            writtenNanos = environment.nanoTime();
+            store.write(record);
+        }
+        if (isNews) {
+            announcedFailures = failures;
+            announcedNanos = environment.nanoTime();
+        }
+        if (isNews || isFirstRun) {
+            store.written().thenRun(controls::announce);
+        }
+    }
+
+    private boolean differs(ScheduleRecord record, ScheduleRecord last) {
+        if (record.state() != last.state()
+                || !record.progress().request().equals(last.progress().request())) {
+            return true;
+        }
+        if (record.state() != ScheduleRecord.State.UNRECORDED) {
+            return !record.progress().equals(last.progress())
+                    || !record.history().equals(last.history())
+                    || (record.next() == null) != (last.next() == null);
+        }
+        return Math.abs(record.leader().aheadMillis() - last.leader().aheadMillis()) > CLOCK_TOLERANCE_MILLIS
+                || (record.history().serial() != last.history().serial()
+                        && hasPassed(writtenNanos, record.history().failures() > 0 ? NEWS_PERIOD : QUIET_PERIOD));
+    }
+
+    private boolean hasPassed(long sinceNanos, Duration time) {
+        return sinceNanos == 0 || environment.nanoTime() - sinceNanos >= time.toNanos();
+    }
+}

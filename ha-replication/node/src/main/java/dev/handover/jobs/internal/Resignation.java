@@ -1,0 +1,261 @@
+package dev.handover.jobs.internal;
+
+import dev.handover.TransferRefusedException;
+import dev.handover.internal.Environment;
+import dev.handover.leadership.Leadership;
+import dev.handover.logging.Loggers;
+import dev.handover.replication.GroupLeadership;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.event.Level;
+
+/**
+ * Gives one election to another instance when this leader cannot do its jobs. It does so only between calls, so that
+ * no two runs overlap. It tries the instances in turn, and waits longer each time that the election has come back.
+ */
+final class Resignation {
+    private static final Logger LOG = Loggers.of(Resignation.class);
+    private static final int MOST_FAILURES = 3;
+    private static final Duration LONGEST_STARVATION = Duration.ofSeconds(15);
+    private static final Duration SHORTEST_TERM = Duration.ofSeconds(5);
+    private static final Duration LONGEST_TRANSFER = Duration.ofSeconds(30);
+    private static final Duration WARNING_PERIOD = Duration.ofMinutes(10);
+    /** Earlier transfers are forgotten after this time without one. */
+    private static final Duration MEMORY = Duration.ofHours(6);
+
+    private static final int MOST_DOUBLINGS = 5;
+
+    private enum Cause {
+        FAILS(120, "keeps failing on this instance. Its exceptions are in the log"),
+        STARVES(
+                10,
+                "is due and gets no thread. A thread dump shows what occupies them. Give that work a time limit,"
+                        + " or add threads (spring.task.scheduling.pool.size, or the executor of @Async)"),
+        UNSCHEDULED(5, "is no longer scheduled on this instance");
+
+        /** How long the instance leads before it gives up for the second time. */
+        final Duration secondTerm;
+
+        final String text;
+
+        Cause(int seconds, String text) {
+            secondTerm = Duration.ofSeconds(seconds);
+            this.text = text;
+        }
+    }
+
+    private record Reason(String job, Cause cause) {
+        @Override
+        public String toString() {
+            return job + " " + cause.text;
+        }
+    }
+
+    private final CallGate gate = new CallGate();
+
+    private final @Nullable JobFleet fleet;
+    private final Supplier<JobCatalog> catalog;
+    private final Environment environment;
+    private final List<JobLeadership> names = new CopyOnWriteArrayList<>();
+    private final List<ScheduledRuns> schedules = new CopyOnWriteArrayList<>();
+    /** The jobs whose schedules this instance has cancelled. */
+    private final Set<String> dropped = new ConcurrentSkipListSet<>();
+
+    /** The newest of the names, because a group can be left and joined again. */
+    private volatile JobLeadership leadership;
+
+    private volatile boolean isPartition;
+    /** What the last check has found, while it waits for the end of a call. */
+    private volatile @Nullable Reason pending;
+
+    private volatile int transfers;
+    private volatile long transferredNanos;
+    private volatile long warnedNanos;
+
+    Resignation(JobLeadership leadership, @Nullable JobFleet fleet, Supplier<JobCatalog> catalog) {
+        this.leadership = leadership;
+        this.fleet = fleet;
+        this.catalog = catalog;
+        environment = leadership.environment();
+        gate.onIdle(this::resignIfIdle);
+    }
+
+    void add(JobLeadership name) {
+        name.share(gate);
+        names.add(name);
+        leadership = name;
+    }
+
+    void pin() {
+        isPartition = true;
+    }
+
+    void add(ScheduledRuns runs) {
+        schedules.add(runs);
+        dropped.remove(runs.job().id());
+    }
+
+    void remove(ScheduledRuns runs, boolean isDropped) {
+        schedules.remove(runs);
+        if (isDropped) {
+            dropped.add(runs.job().id());
+        }
+    }
+
+    /** Returns whether this instance leads. */
+    boolean check() {
+        boolean leads = (!schedules.isEmpty() || !dropped.isEmpty())
+                && leadership.leading() != null
+                && !leadership.isSuspended();
+        Reason reason = leads ? reason() : null;
+        String obstacle = reason == null ? null : obstacle(reason);
+        pending = reason != null && obstacle == null && hasLedLongEnough(reason) ? reason : null;
+        resignIfIdle();
+        if (reason != null && (obstacle != null || pending != null) && hasPassed(warnedNanos, WARNING_PERIOD)) {
+            warnedNanos = environment.nanoTime();
+            LOG.warn(
+                    "{}. It stays here, because {}",
+                    reason,
+                    obstacle != null
+                            ? obstacle
+                            : "a method under its name still runs. Jobs with names of their own move separately");
+        }
+        return leads;
+    }
+
+    private @Nullable Reason reason() {
+        for (String job : dropped) {
+            Reason reason = new Reason(job, Cause.UNSCHEDULED);
+            List<String> successors = successors(reason);
+            if (successors == null ? schedules.isEmpty() : !successors.isEmpty()) {
+                return reason;
+            }
+        }
+        for (ScheduledRuns runs : schedules) {
+            if (runs.starvedFor().compareTo(LONGEST_STARVATION) >= 0
+                    || runs.job().queuedFor().compareTo(LONGEST_STARVATION) >= 0) {
+                return new Reason(runs.job().id(), Cause.STARVES);
+            }
+        }
+        return schedules.stream()
+                .map(ScheduledRuns::job)
+                .filter(job -> job.ownFailures() >= MOST_FAILURES)
+                .map(job -> new Reason(job.id(), Cause.FAILS))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private @Nullable String obstacle(Reason reason) {
+        String unknown = leadership.source() instanceof GroupLeadership ? "its group may have a state machine" : null;
+        String fixed = fleet == null ? unknown : fleet.whyFixed(leadership.source());
+        if (isPartition || fixed != null) {
+            return isPartition ? "its partition is placed by weight. Drain this instance to move it" : fixed;
+        }
+        List<String> successors = successors(reason);
+        return successors != null && successors.isEmpty() ? "no other instance can take it" : null;
+    }
+
+    /** Returns those that schedule all jobs of the election, from the next one after this instance on. */
+    private @Nullable List<String> successors(Reason reason) {
+        List<String> all = fleet == null ? null : fleet.successors(leadership.source());
+        if (all == null) {
+            return null;
+        }
+        Map<String, CatalogEntry> entries = catalog.get().entries();
+        List<String> jobs = Stream.concat(
+                        Stream.of(reason.job),
+                        schedules.stream().map(runs -> runs.job().id()))
+                .toList();
+        return all.stream()
+                .filter(other ->
+                        jobs.stream().map(entries::get).allMatch(entry -> entry != null && entry.isScheduledBy(other)))
+                .sorted(Comparator.comparing((String other) -> other.compareTo(leadership.self()) < 0)
+                        .thenComparing(Comparator.naturalOrder()))
+                .toList();
+    }
+
+    private int recentTransfers() {
+        return hasPassed(transferredNanos, MEMORY) ? 0 : transfers;
+    }
+
+    private boolean hasLedLongEnough(Reason reason) {
+        int recent = recentTransfers();
+        Duration term = recent == 0
+                ? SHORTEST_TERM
+                : reason.cause.secondTerm.multipliedBy(1L << Math.min(recent - 1, MOST_DOUBLINGS));
+        return (recent == 0 && reason.cause == Cause.UNSCHEDULED)
+                || (leadership.ledFor().compareTo(term) >= 0 && hasPassed(transferredNanos, term));
+    }
+
+    private boolean hasPassed(long sinceNanos, Duration time) {
+        return sinceNanos == 0 || environment.nanoTime() - sinceNanos >= time.toNanos();
+    }
+
+    private void resignIfIdle() {
+        Reason reason = pending;
+        if (reason != null && gate.tryClose()) {
+            pending = null;
+            environment.timers().execute(() -> resign(reason));
+        }
+    }
+
+    private void resign(Reason reason) {
+        if (leadership.isSuspended()
+                || !(leadership.source().current() instanceof Leadership.Leading)
+                || !reason.equals(reason())) {
+            reopen(); // the call that has just ended may have succeeded, or have freed the thread
+            return;
+        }
+        transfers = recentTransfers() + 1;
+        transferredNanos = environment.nanoTime();
+        CompletableFuture<Boolean> stored = CompletableFuture.completedFuture(true);
+        for (JobLeadership name : names) {
+            stored = stored.thenCombine(name.release(), Boolean::logicalAnd);
+        }
+        CompletableFuture<?> transfer = stored.thenComposeAsync(all -> transfer(reason, all), environment.timers());
+        environment
+                .timers()
+                .orTimeout(transfer, LONGEST_TRANSFER.toNanos(), TimeUnit.NANOSECONDS)
+                .whenComplete((done, failure) -> {
+                    reopen();
+                    if (failure != null) {
+                        LOG.warn(
+                                "{}. Its transfer has failed, and is tried again later: {}",
+                                reason,
+                                String.valueOf(failure));
+                    } else {
+                        LOG.atLevel(reason.cause == Cause.UNSCHEDULED ? Level.INFO : Level.WARN)
+                                .log("{}. Another instance has it now", reason);
+                    }
+                });
+    }
+
+    private CompletableFuture<?> transfer(Reason reason, boolean isStored) {
+        if (!isStored) { // the successor would take the last run for lost
+            throw new TransferRefusedException("the configuration store has not recorded the last run");
+        }
+        List<String> successors = successors(reason);
+        if (fleet == null || successors == null) {
+            return leadership.source().handOver(reason.toString());
+        } else if (successors.isEmpty()) {
+            throw new TransferRefusedException("no other instance can take it");
+        }
+        return fleet.transfer(leadership.source(), successors.get(0));
+    }
+
+    private void reopen() {
+        gate.open();
+        names.forEach(JobLeadership::changed);
+    }
+}

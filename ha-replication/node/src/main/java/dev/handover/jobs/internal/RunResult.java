@@ -1,0 +1,60 @@
+package dev.handover.jobs.internal;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * How one run has ended. Texts have one line of bounded length, and are empty if they are unknown.
+ *
+ * @param start of a run that was missed, or lost with its process, when it was due
+ * @param version of the application
+ */
+public record RunResult(
+        Instant start, String instance, String version, Duration duration, Outcome outcome, String error) {
+    /** The kinds of ends. */
+    public enum Outcome {
+        SUCCEEDED,
+        /** It has thrown. */
+        FAILED,
+        /** It has reached its time limit. */
+        TIMED_OUT,
+        /** Its process has ended, or it was interrupted and is not made up for. */
+        LOST,
+        /** It has never begun. */
+        MISSED,
+        /** A stop or a change of the leader has ended it, and the next run continues its work. */
+        INTERRUPTED;
+
+        public boolean isFailure() {
+            return this != SUCCEEDED && this != INTERRUPTED;
+        }
+    }
+
+    public RunResult {
+        instance = RecordText.firstLine(instance);
+        version = RecordText.firstLine(version);
+        error = RecordText.firstLine(error);
+    }
+
+    String encode() {
+        return RecordText.join(start, instance, version, duration, outcome, error);
+    }
+
+    /** An outcome that only a later release knows is shown as a failure. */
+    static RunResult decode(String text) {
+        List<String> fields = RecordText.split(text, 6);
+        Outcome outcome = Arrays.stream(Outcome.values())
+                .filter(known -> known.name().equals(fields.get(4)))
+                .findAny()
+                .orElse(Outcome.FAILED);
+        return new RunResult(
+                Instant.parse(fields.get(0)),
+                fields.get(1),
+                fields.get(2),
+                Duration.parse(fields.get(3)),
+                outcome,
+                fields.get(5));
+    }
+}

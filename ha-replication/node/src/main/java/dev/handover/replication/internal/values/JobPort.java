@@ -1,0 +1,83 @@
+package dev.handover.replication.internal.values;
+
+import dev.handover.GroupId;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Connects a node with its scheduled jobs, which build on it and which it does not know. Any thread. */
+public final class JobPort {
+
+    /** The jobs' part in a stop. Each future completes within a limit of its own, and never fails. */
+    public interface Attachment {
+        /** Ends the runs of a group for good. A run that calls this first is not awaited. */
+        CompletableFuture<?> stop(GroupId group);
+
+        /** Called when the node begins to close in order. */
+        CompletableFuture<?> leave();
+
+        void close();
+    }
+
+    private final Duration drainTimeout;
+    private final String version;
+    private final BiConsumer<GroupId, Boolean> avoidance;
+    private volatile @Nullable Attachment attached;
+    private volatile boolean closed;
+
+    public JobPort(Duration drainTimeout, String version, BiConsumer<GroupId, Boolean> avoidance) {
+        this.drainTimeout = drainTimeout;
+        this.version = version;
+        this.avoidance = avoidance;
+    }
+
+    /** Returns the node's jobs, which the first call creates. */
+    public synchronized Attachment attach(Supplier<Attachment> factory) {
+        if (attached == null) {
+            attached = factory.get();
+        }
+        return attached;
+    }
+
+    public Duration drainTimeout() {
+        return drainTimeout;
+    }
+
+    /** Returns the version of the application; empty if the node announces none. */
+    public String version() {
+        return version;
+    }
+
+    /** Lowers this node's rank in a group, or restores it. May block. */
+    public void avoid(GroupId group, boolean avoids) {
+        avoidance.accept(group, avoids);
+    }
+
+    public boolean isClosed() {
+        return closed;
+    }
+
+    public CompletableFuture<?> stop(GroupId group) {
+        Attachment jobs = attached;
+        return jobs == null ? CompletableFuture.completedFuture(null) : jobs.stop(group);
+    }
+
+    public CompletableFuture<?> leave() {
+        Attachment jobs = seal();
+        return jobs == null ? CompletableFuture.completedFuture(null) : jobs.leave();
+    }
+
+    public void close() {
+        Attachment jobs = seal();
+        if (jobs != null) {
+            jobs.close();
+        }
+    }
+
+    private synchronized @Nullable Attachment seal() {
+        closed = true;
+        return attached;
+    }
+}

@@ -1,0 +1,218 @@
+package dev.handover.jobs;
+
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.handover.GroupId;
+import dev.handover.NodeId;
+import dev.handover.Registration;
+import dev.handover.ReplicaClosedException;
+import dev.handover.jobs.internal.JobBoard;
+import dev.handover.jobs.internal.JobStatus;
+import dev.handover.jobs.internal.RunResult;
+import dev.handover.replication.HaNode;
+import dev.handover.replication.StateMachine;
+import dev.handover.testkit.InMemoryCluster;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Jobs in plain Java, on whole nodes in simulated time. */
+@Timeout(120)
+class JobsTest {
+    private final List<String> runs = new ArrayList<>();
+    private final Map<String, Registration> jobs = new TreeMap<>();
+    private InMemoryCluster<StateMachine> cluster;
+
+    private void start(Duration patience) {
+        AtomicInteger priority = new AtomicInteger();
+        cluster = InMemoryCluster.simulate(1, 3, () -> command -> new byte[0], node -> node.jobPatience(patience)
+                .priority(priority.decrementAndGet()));
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private void schedule(String name, UnaryOperator<Jobs.Builder> settings, Function<String, Jobs.Task> task) {
+        for (String node : cluster.nodes()) {
+            jobs.put(
+                    node,
+                    settings.apply(Jobs.recurring(cluster.node(node), name)).execute(run -> {
+                        runs.add(node);
+                        task.apply(node).run(run);
+                    }));
+        }
+    }
+
+    private String last() {
+        return runs.get(runs.size() - 1);
+    }
+
+    private static Jobs.Task failsIf(boolean fails) {
+        return run -> {
+            if (fails) {
+                throw new IOException("no paper");
+            }
+        };
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"kill", "stop", "isolate"})
+    void shouldFinishARunOnAnotherInstance(String fault) {
+        start(ofSeconds(10));
+        List<JobRun> attempts = new ArrayList<>();
+        Set<String> atWork = new TreeSet<>();
+        schedule(
+                "billing",
+                job -> job.cron("20 * * * * *", ZoneId.of("Asia/Tokyo")).catchUp(Duration.ofHours(1)),
+                node -> run -> {
+                    assertThat(atWork).isEmpty();
+                    attempts.add(run);
+                    atWork.add(node);
+                    try {
+                        cluster.sleep(ofSeconds(attempts.size() == 1 ? 600 : 1));
+                    } finally {
+                        atWork.remove(node);
+                    }
+                });
+        cluster.await("a run", () -> runs.size() == 1);
+
+        switch (fault) {
+            case "kill" -> cluster.kill(last());
+            case "stop" -> cluster.stop(last());
+            default -> cluster.isolate(last());
+        }
+
+        cluster.await("another attempt", () -> attempts.size() == 2);
+        assertThat(attempts.get(1).due()).isEqualTo(attempts.get(0).due());
+        assertThat(attempts.get(1).due().getZone()).hasToString("Asia/Tokyo");
+        assertThat(attempts.get(1).leading().epoch())
+                .isGreaterThan(attempts.get(0).leading().epoch());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10})
+    void shouldLeaveThePreferredInstancesIfItFailsThere(int patience) throws InterruptedException {
+        start(ofSeconds(patience));
+        String sound = cluster.nodes().last();
+        schedule("export", job -> job.fixedDelay(ofSeconds(1)), node -> failsIf(!node.equals(sound)));
+        cluster.sleep(ofSeconds(60));
+        runs.clear();
+        cluster.sleep(ofSeconds(60));
+
+        assertThat(runs).containsOnly(sound);
+    }
+
+    @Test
+    void shouldNotLeaveTheFavouredColour() throws InterruptedException {
+        start(ofSeconds(10));
+        String live = cluster.nodes().first();
+        schedule("export", job -> job.fixedDelay(ofSeconds(1)), node -> failsIf(true));
+        cluster.nodes().forEach(node -> cluster.node(node).favour(GroupId.of("export"), Set.of(NodeId.of(live))));
+        cluster.await("it runs there", () -> runs.contains(live));
+        runs.clear();
+        cluster.sleep(ofSeconds(40));
+
+        assertThat(runs).containsOnly(live);
+    }
+
+    @Test
+    void shouldNotMoveTheLeadershipOfAStateMachine() throws InterruptedException {
+        start(Duration.ZERO);
+        cluster.sleep(ofSeconds(10));
+        String leader = cluster.leader();
+        schedule(cluster.log(leader).group().value(), job -> job.fixedDelay(ofSeconds(1)), node -> failsIf(true));
+        cluster.sleep(ofSeconds(40));
+
+        assertThat(runs).containsOnly(leader);
+    }
+
+    @Test
+    void shouldGoOnUntilTheLastInstanceCancelsItAndBeAddedAgain() throws InterruptedException {
+        start(ofSeconds(10));
+        schedule("poll", job -> job.fixedRate(ofSeconds(1)), node -> run -> {});
+        while (!jobs.isEmpty()) {
+            runs.clear();
+            cluster.await("a run", () -> !runs.isEmpty());
+            assertThat(jobs).containsKey(last());
+            jobs.remove(last()).close();
+        }
+        runs.clear();
+        cluster.sleep(ofSeconds(5));
+        HaNode node = cluster.node(cluster.nodes().first());
+        assertThat(runs).isEmpty();
+        assertThat(JobBoard.of(node).jobs()).extracting(JobStatus::removed).containsExactly(true);
+
+        Jobs.recurring(node, "poll").fixedDelay(ofSeconds(1)).execute(run -> runs.add("again"));
+        cluster.await("it runs again", () -> runs.contains("again"));
+    }
+
+    @Test
+    void shouldLetAReplacedJobFinishFirst() throws InterruptedException {
+        start(ofSeconds(10));
+        HaNode node = cluster.node(cluster.leader());
+        Registration first = Jobs.recurring(node, "poll")
+                .fixedDelay(ofSeconds(5))
+                .execute(run -> {
+                    runs.add("begins");
+                    cluster.sleep(ofSeconds(10));
+                    runs.add("ends");
+                });
+        cluster.await("a run", () -> !runs.isEmpty());
+        first.close();
+        Jobs.recurring(node, "poll").fixedRate(ofSeconds(6)).execute(run -> runs.add("new"));
+        first.close();
+        cluster.sleep(ofSeconds(20));
+
+        assertThat(runs).containsExactly("begins", "ends", "new");
+        assertThat(JobBoard.of(node).job("poll").runs())
+                .extracting(RunResult::outcome)
+                .containsOnly(RunResult.Outcome.SUCCEEDED);
+    }
+
+    @Test
+    void shouldLetAJobCloseItsOwnNode() {
+        start(ofSeconds(10));
+        HaNode node = cluster.node(cluster.leader());
+        Jobs.recurring(node, "last").fixedDelay(ofSeconds(5)).execute(run -> {
+            node.close();
+            runs.add("closed");
+        });
+        cluster.await("the end", () -> !runs.isEmpty());
+
+        assertThatThrownBy(() ->
+                        Jobs.recurring(node, "late").fixedDelay(ofSeconds(1)).execute(run -> {}))
+                .isInstanceOf(ReplicaClosedException.class);
+    }
+
+    @Test
+    void shouldNameWhatIsWrongWithAJob() {
+        start(Duration.ZERO);
+        Jobs.Builder job = Jobs.recurring(cluster.node(cluster.leader()), "billing");
+        assertThatThrownBy(() -> job.execute(run -> {})).hasMessageContaining("has no schedule");
+        assertThatThrownBy(() -> job.cron("0 2 * * *", ZoneOffset.UTC)).hasMessageContaining("such as '0 0 2 * * *'");
+        assertThatThrownBy(() -> job.cron("0 0 2 30 2 *", ZoneOffset.UTC)).hasMessageContaining("no date matches");
+        assertThatThrownBy(() -> job.timeLimit(Duration.ZERO)).hasMessageContaining("timeLimit of job billing");
+        job.fixedDelay(ofSeconds(1)).execute(run -> {});
+        assertThatThrownBy(() -> job.fixedRate(ofSeconds(1))).hasMessageContaining("has a schedule already");
+        assertThatThrownBy(() -> job.execute(run -> {})).hasMessageContaining("already has a job 'billing'");
+    }
+}
