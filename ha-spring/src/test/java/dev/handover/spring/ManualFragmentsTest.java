@@ -50,6 +50,7 @@ class ManualFragmentsTest {
             new Reader("StartPageIT", "start/spring-boot.md", "@Component\nclass Billing"),
             new Reader("SharedPageTest", "start/spring-boot.md", "record Price"),
             new Reader("NightlyJobPageIT", "guides/jobs.md", "@Component\nclass Billing {\n    private final Bills"),
+            new Reader("JobsPageIT", "guides/jobs.md", "import "),
             new Reader("PartitionJobsTest", "guides/partitions.md", "@Component\nclass Shipping"),
             new Reader("ReadmeStepsIT", "../README.md", "@RestController\nclass Stock"),
             new Reader("ColouredWorkTest", "guides/consumers.md", "@Configuration\nclass Polling"),

@@ -76,7 +76,7 @@ class ManualProgramsTest {
                     .toList();
             assertThat(programs)
                     .extracting(Listing::page)
-                    .contains("one-file.md", "commands-and-reads.md", "jobs.md", "plain-java.md");
+                    .contains("one-file.md", "commands-and-reads.md", "plain-java.md");
             return programs;
         }
     }

@@ -10,6 +10,10 @@ import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.time.zone.ZoneOffsetTransition;
 import java.time.zone.ZoneRules;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Parses the cron expressions of jobs in plain Java, which have Spring's six fields. */
@@ -26,8 +30,17 @@ public final class CronExpressions {
     public static CronSchedule parse(String expression, ZoneId zone) {
         String text = expression.strip().replaceAll("\\s+", " ");
         try {
-            ExecutionTime times = ExecutionTime.forCron(PARSER.parse(asSpringReadsIt(text)));
-            CronSchedule schedule = new CronSchedule(text, after -> next(times, after), zone);
+            List<ExecutionTime> times = alternatives(asSpringReadsIt(text)).stream()
+                    .map(one -> ExecutionTime.forCron(PARSER.parse(one)))
+                    .toList();
+            CronSchedule schedule = new CronSchedule(
+                    text,
+                    after -> times.stream()
+                            .map(one -> next(one, after))
+                            .filter(Objects::nonNull)
+                            .min(Comparator.naturalOrder())
+                            .orElse(null),
+                    zone);
             if (schedule.next(Instant.EPOCH) == null) {
                 throw new IllegalArgumentException("no date matches it");
             }
@@ -41,10 +54,31 @@ public final class CronExpressions {
     }
 
     /** The library counts steps of weekdays from Sunday, and finds no day for two question marks. */
- private static String asSpringReadsIt(String expression) { int weekdays = expression.lastIndexOf(' ') + 1;
- return expression.substring(0, weekdays) + expression.substring(weekdays).replace("*/", "1/").replace('?', '*'); }
+    private static String asSpringReadsIt(String expression) {
+        if (expression.matches("(?i).*(2[89]|3[01])W.*")) { // the library fails in months that end before that weekday
+            throw new IllegalArgumentException("W needs a day up to 27; LW is the last weekday");
+        }
+        int weekdays = expression.lastIndexOf(' ') + 1;
+        return expression.substring(0, weekdays)
+                + expression.substring(weekdays).replace("*/", "1/").replace('?', '*');
+    }
 
- /** Asks the library only about fixed offsets, and steps over the changes of the clocks itself. */
+    /** Returns an expression for each listed day, because the library ignores L, W and # in a list such as 15,L. */
+    private static List<String> alternatives(String expression) {
+        String[] fields = expression.split(" ", -1);
+        if (fields.length != 6) {
+            return List.of(expression);
+        }
+        List<String> all = new ArrayList<>();
+        for (String day : fields[3].split(",", -1)) {
+            for (String weekday : fields[5].split(",", -1)) {
+                all.add(String.join(" ", fields[0], fields[1], fields[2], day, fields[4], weekday));
+            }
+        }
+        return all;
+    }
+
+    /** Asks the library only about fixed offsets, and steps over the changes of the clocks itself. */
     private static @Nullable ZonedDateTime next(ExecutionTime times, ZonedDateTime after) {
         ZoneRules rules = after.getZone().getRules();
         Instant first = after.toInstant().truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);

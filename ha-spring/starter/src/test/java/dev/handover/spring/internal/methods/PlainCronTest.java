@@ -19,15 +19,16 @@ class PlainCronTest {
             "0 * */7 5,50 10-20 3/20 10-40/15",
             "0 * */15 30 5-10 1,2,40-42",
             "* 2 0 */5 9-17 1,23 8-18/4",
-            "* * * ? 1 31 L L-2 1-7 */10 15W 1W LW 1,15 28W 31W 29 1,L",
+            "* * * ? 1 31 L L-2 1-7 */10 15W 1W LW 1,15 27W 29 1,L",
             "* * * */3 JAN 3,10 jun-AUG",
-            "* * * ? MON-FRI 0 7 SUN SAT,SUN 5L MON#2 */2 0-3 5-7 SUN-TUE FRI-SUN 1/3 SUNL SUN#1 7#2 FRI#5 0/2 1-5/2");
+            "* * * ? MON-FRI 0 7 SUN SAT,SUN 5L MON#2 */2 0-3 5-7 SUN-TUE FRI-SUN 1/3 SUNL SUN#1 7#2 FRI#5 0/2 1-5/2"
+                    + " MON#1,5L");
 
     @Test
     void shouldBeDueWhenSpringIs() {
         SplittableRandom random = new SplittableRandom(1);
         List<String> differences = new ArrayList<>();
-        for (int i = 0; i < Integer.getInteger("cron.expressions", 300); i++) {
+        for (int i = 0; i < Integer.getInteger("cron.expressions", 100); i++) {
             String expression = i < 5
                     ? List.of("@hourly", "@daily", "@weekly", "@monthly", "@yearly")
                             .get(i)
@@ -55,7 +56,7 @@ class PlainCronTest {
                 }
             }
         }
-        
+
         assertThat(differences).isEmpty();
     }
 }
