@@ -3,6 +3,7 @@ package dev.handover.replication.internal.status;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +36,9 @@ public final class Departures {
 
     /** The nodes that have announced an orderly stop, and whether each is a voter. */
     private final Map<NodeId, Boolean> stopping = new TreeMap<>();
+
+    /** The in-sync nodes that were seen to run. The others had stopped before this replica began. */
+    private final Set<NodeId> met = new HashSet<>();
 
     private List<NodeId> inSync = List.of();
 
@@ -80,11 +84,18 @@ public final class Departures {
             newcomers += left.remove(node) == null && !before.contains(node) ? 1 : 0;
         }
         for (NodeId node : before) {
-            if (!inSync.contains(node)) {
+            if (!inSync.contains(node) && (!disposable || (met.contains(node) && !hasStopped(node, configuration)))) {
                 left.put(node, nowNanos);
             }
         }
         if (disposable) {
+            met.retainAll(inSync);
+            for (NodeId node : inSync) {
+                if (!met.contains(node) && runs.test(node)) {
+                    met.add(node);
+                }
+            }
+
             left.keySet().removeIf(node -> isStopping(node) || configuration.isRemoved(node));
             left.replaceAll((node, nanos) -> runs.test(node) ? nowNanos : nanos);
             left.values().removeIf(nanos -> nowNanos - nanos >= VACANT_NANOS);
@@ -93,6 +104,13 @@ public final class Departures {
             left.keySet().removeIf(node -> Boolean.FALSE.equals(stopping.get(node)));
         }
         forgetOldest(left.size() - Configuration.MAX_REMOVED);
+    }
+
+    /** The announcement of a stop does not reach a node that is still connecting, but the leader's reason does. */
+    private static boolean hasStopped(NodeId node, Configuration configuration) {
+        String reason = configuration.reason();
+        int name = Math.max(reason.indexOf("[" + node + "/"), reason.indexOf(" " + node + "/"));
+        return name >= 0 && reason.startsWith("removed ") && reason.startsWith(": stopped", reason.indexOf(':', name));
     }
 
     /** Forgets the nodes that have left, because the in-sync set has no place for them. */
