@@ -121,6 +121,18 @@ class RiskRulesTest {
     }
 
     @Test
+    void shouldOnlyWarnOfALaptopThatAlsoHasTheDatabase() {
+        options = "--database JDBC_URL --cluster orders";
+        node("a", "192.168.1.7", "");
+        node("b", "192.168.1.7", "");
+        assertThat(risks()).as("embedded").containsExactly("warning one-host");
+        servers.put("database", "localhost");
+        assertThat(risks()).contains("warning one-host").noneMatch(risk -> risk.startsWith("critical"));
+        servers.put("database", "db");
+        assertThat(risks()).containsExactly("critical one-host");
+    }
+
+    @Test
     void shouldFindADatabaseOnlyIfItIsAwayOrBesideAReplica() {
         three();
         options = "--database JDBC_URL --cluster orders";
