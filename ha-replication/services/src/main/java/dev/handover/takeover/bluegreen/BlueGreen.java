@@ -92,6 +92,7 @@ public final class BlueGreen implements AutoCloseable {
     private final LiveWatch liveWatch;
     private final Reconciler reconciler;
     private final BalancerCheck balancer;
+    private final ReleaseViews views;
     private final List<Registration> watches = new ArrayList<>();
     /** The last one is in force. */
     private final Deque<Function<String, SwitchPlan>> plans = new ConcurrentLinkedDeque<>();
@@ -120,6 +121,8 @@ public final class BlueGreen implements AutoCloseable {
         conductor = new Conductor(instance, settings.analysis, board, settings.initiallyLive, this::tick);
         balancer = new BalancerCheck(settings.balancerDelay, instance::now);
         awaited = new AwaitedSwitches(instance);
+        views = new ReleaseViews(instance);
+        instance.claim().publishView(views::view);
         participant = new Participant(
                 instance, hooks, settings.takeOver || settings.autoSwitch > 0, settings.ignoredSignals, balancer);
         liveWatch = new LiveWatch(instance, settings.takeOver);
@@ -183,6 +186,7 @@ public final class BlueGreen implements AutoCloseable {
                     alignment.tick(record, evidence.reports(), conductor.caller());
                     liveWatch.tick(record, evidence);
                     reconcile(record, evidence);
+                    views.update(record, evidence, conductor.waitsFor());
                 }
                 instance.claim().publish(whyJobsWait(record), liveWatch.outage());
                 notifyIfChanged(record == null ? unknown : statusOf(record, evidence));

@@ -1,8 +1,11 @@
 package dev.handover.takeover.bluegreen;
 
+import dev.handover.replication.internal.values.ReleaseView;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Finding;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Verdict;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -40,6 +43,34 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
         return new Finding(
                 whole.verdict() == Verdict.PASS ? parts.verdict() : Verdict.UNDECIDED,
                 whole.reason() + "; " + parts.reason());
+    }
+
+    /** Returns the figures that are compared: the whole service first, and then each signal. */
+    List<ReleaseView.Signal> sideBySide() {
+        if (reports(current.to()).findAny().isEmpty()) {
+            return List.of();
+        }
+        Signals old = signals(current.from());
+        Signals fresh = signals(current.to());
+        List<ReleaseView.Signal> all = new ArrayList<>();
+        all.add(new ReleaseView.Signal(
+                "whole service", counts(baseline(old)), counts(sum(current.to(), InstanceReport::since))));
+        Stream.concat(old.before().keySet().stream(), fresh.since().keySet().stream())
+                .distinct()
+                .sorted()
+                .filter(name -> !fresh.ignores(name))
+                .forEach(name -> all.add(
+                        new ReleaseView.Signal(name, counts(old.before(name).latest()), counts(fresh.since(name)))));
+        return all;
+    }
+
+    private static ReleaseView.Counts counts(TrafficSample sample) {
+        return new ReleaseView.Counts(
+                sample.requests(), sample.errors(), 0, sample.timed() == 0 ? null : sample.latency(0.99));
+    }
+
+    private static ReleaseView.Counts counts(Outcomes outcomes) {
+        return new ReleaseView.Counts(outcomes.all(), outcomes.failed(), outcomes.refused(), null);
     }
 
     private Finding wholeService(Signals old, Signals fresh, Duration baked) {

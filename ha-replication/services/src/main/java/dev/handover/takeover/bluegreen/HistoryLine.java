@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A step of a switch.
+ * A step of a switch. It may gain components.
  *
  * @param number counts the steps of the service, from 1
  * @param at wall clock of the instance that made the step; for information only
@@ -15,9 +15,33 @@ import java.util.List;
  * @param live live colour from this step on
  * @param generation generation of the live colour
  * @param detail the instance that made the step, and the reason
+ * @param fromVersion version of {@code from}, as {@code NAME@BUILD}; empty if it is not known
+ * @param toVersion the same for {@code to}
  */
 public record HistoryLine(
-        long number, Instant at, SwitchStep step, String from, String to, String live, long generation, String detail) {
+        long number,
+        Instant at,
+        SwitchStep step,
+        String from,
+        String to,
+        String live,
+        long generation,
+        String detail,
+        String fromVersion,
+        String toVersion) {
+    /** Creates a step without versions. */
+    public HistoryLine(
+            long number,
+            Instant at,
+            SwitchStep step,
+            String from,
+            String to,
+            String live,
+            long generation,
+            String detail) {
+        this(number, at, step, from, to, live, generation, detail, "", "");
+    }
+
     /** Returns the detail without the instance. */
     String reason() {
         return detail.substring(detail.indexOf(' ') + 1);
@@ -41,7 +65,7 @@ public record HistoryLine(
         return at.toEpochMilli() + "|" + step + "|" + from + "|" + to + "|" + live + "|" + generation + "|" + detail;
     }
 
-    static HistoryLine decode(long number, String text) {
+    static HistoryLine decode(long number, String text, String fromVersion, String toVersion) {
         String[] parts = text.split("\\|", 7);
         if (parts.length != 7) {
             throw new IllegalArgumentException("history line " + number + " '" + text + "' has not 7 parts");
@@ -54,6 +78,8 @@ public record HistoryLine(
                 parts[3],
                 parts[4],
                 Long.parseLong(parts[5]),
-                parts[6]);
+                parts[6],
+                fromVersion,
+                toVersion);
     }
 }

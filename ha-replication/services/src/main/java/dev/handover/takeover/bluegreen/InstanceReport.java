@@ -105,6 +105,8 @@ record InstanceReport(
      * @param wasLive whether this process has been live
      */
     record Standby(String notReady, boolean drained, boolean wasLive) {
+        static final String NOT_ASKED = "its readiness is not known yet";
+
         static @Nullable Standby decode(Fields from) {
             return from.has("notReady")
                     ? new Standby(

@@ -40,7 +40,7 @@ final class Participant {
     private final List<String> ignoredSignals;
     private final BalancerCheck balancer;
     private Signals signals = Signals.NONE;
-    private String notReady = "its readiness is not known yet";
+    private String notReady = InstanceReport.Standby.NOT_ASKED;
     private boolean wasLive;
     private InstanceReport report;
     private String unfit = "it is starting";

@@ -107,7 +107,9 @@ record SwitchRecord(
                 next.to(),
                 nextLive,
                 nextGeneration,
-                author + ": " + next.reason()));
+                author + ": " + next.reason(),
+                next.fromVersion(),
+                next.toVersion()));
         List<HistoryLine> kept = lines.subList(Math.max(0, lines.size() - KEPT), lines.size());
         return new SwitchRecord(
                 groups,
@@ -146,7 +148,9 @@ record SwitchRecord(
                 .put("by", by)
                 .put("nonce", nonce);
         versions.encode(fields);
-        history.forEach(line -> fields.put("history." + line.number(), line.encode()));
+        history.forEach(line -> fields.put("history." + line.number(), line.encode())
+                .put("from." + line.number(), line.fromVersion())
+                .put("to." + line.number(), line.toVersion()));
         if (last != null) {
             last.encode(fields);
         }
@@ -163,7 +167,11 @@ record SwitchRecord(
         List<HistoryLine> history = new ArrayList<>();
         String prefix = "history.";
         fields.keys(prefix).stream().map(Long::parseLong).sorted().forEach(number -> {
-            history.add(HistoryLine.decode(number, fields.text(prefix + number)));
+            history.add(HistoryLine.decode(
+                    number,
+                    fields.text(prefix + number),
+                    fields.text("from." + number, ""),
+                    fields.text("to." + number, "")));
         });
         Switching last = fields.has("switch.id") ? Switching.decode(fields) : null;
         return new SwitchRecord(

@@ -7,6 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,7 @@ public final class ColourClaims {
         private volatile @Nullable String jobsWait = "the live colour is not known yet";
         private volatile String outage = "";
         private volatile boolean standIn;
+        private volatile Supplier<@Nullable ReleaseView> view = () -> null;
 
         private Claim(String service, Collection<GroupId> named, boolean namesNone) {
             this.service = service;
@@ -53,6 +56,11 @@ public final class ColourClaims {
             if (changes) {
                 listeners.forEach(Runnable::run);
             }
+        }
+
+        /** Publishes the source of the operators' view, which returns null until the live colour is known. */
+        public void publishView(Supplier<@Nullable ReleaseView> source) {
+            view = source;
         }
 
         /** Publishes whether another version than the wanted one serves. */
@@ -113,6 +121,13 @@ public final class ColourClaims {
     /** Returns whether the group only shows which instances a service has. */
     public boolean isOwnElection(GroupId group) {
         return claims.stream().anyMatch(claim -> claim.namesNone && claim.named.contains(group));
+    }
+
+    /** Returns the services whose live colour is known. */
+    public List<ReleaseView> views() {
+        return claims.stream()
+                .flatMap(claim -> Stream.ofNullable(claim.view.get()))
+                .toList();
     }
 
     public boolean hasStandIn() {

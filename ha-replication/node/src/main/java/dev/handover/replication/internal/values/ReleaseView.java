@@ -1,0 +1,65 @@
+package dev.handover.replication.internal.values;
+
+import dev.handover.NodeId;
+import dev.handover.event.HaEvent.SwitchStep;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A blue-green service as operators see it.
+ *
+ * @param colour that of this instance
+ * @param version that of this instance, without its build
+ * @param wayBack colour and version to which an operator can return; empty if the way is closed
+ * @param obstacle why the way back is closed; empty if it is open
+ * @param last null before the first switch
+ * @param history the latest steps of all switches, newest last
+ */
+public record ReleaseView(
+        String service,
+        String colour,
+        String version,
+        String live,
+        List<Running> instances,
+        String wayBack,
+        String obstacle,
+        @Nullable Switch last,
+        List<Step> history) {
+    /**
+     * An instance.
+     *
+     * @param standing {@code live}, {@code rejected}, {@code previous} or {@code idle}
+     * @param problem why it cannot serve; empty if it can
+     */
+    public record Running(NodeId node, String colour, String version, String standing, String problem) {}
+
+    /**
+     * The last switch, open or ended.
+     *
+     * @param left the rest of the bake time, or of the time limit of another step
+     * @param signals empty if this instance has not seen the bake time
+     */
+    public record Switch(
+            String from,
+            String to,
+            SwitchStep step,
+            boolean trial,
+            String waitsFor,
+            Duration left,
+            List<Signal> signals) {}
+
+    /** The beginning of a step. Here and in a switch, {@code from} and {@code to} are a colour and its version. */
+    public record Step(Instant at, SwitchStep step, String from, String to, String reason) {}
+
+    /** A route, listener or job: in the old version before the switch, and in the new one since. */
+    public record Signal(String name, Counts old, Counts fresh) {}
+
+    /**
+     * The outcomes of a signal.
+     *
+     * @param p99 null if no latency is measured
+     */
+    public record Counts(long all, long failed, long refused, @Nullable Duration p99) {}
+}
