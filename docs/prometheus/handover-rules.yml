@@ -27,7 +27,7 @@ groups:
           summary: "{{ $labels.group }} can commit nothing: its leader {{ $labels.node }} waits for a replica that does not answer, its disk, the database or the archive"
           remedy: "The leader's log says what has to come back. Restart nothing before, because a starting node needs the configuration store. See docs/operations/runbook.md#a-group-does-not-serve"
       - alert: HandoverNoLeader
-        expr: max by (group) (max by (cluster, namespace, job, group) (last_over_time(handover_leads[1d])) * 0 unless max by (cluster, namespace, job, group) (handover_leads == 1) unless max by (cluster, namespace, job, group) (handover_stalled == 1) unless max by (cluster, namespace, job, group) (handover_site_leads == 0 and handover_site_age_seconds < 10) unless max by (cluster, namespace, job, group) (handover_site_other_leads == 1))
+        expr: max by (group) (max by (cluster, namespace, job, group) (last_over_time(handover_leads[1d])) * 0 unless max by (cluster, namespace, job, group) (handover_leads == 1) unless max by (cluster, namespace, job, group) (handover_stalled == 1) unless max by (cluster, namespace, job, group) (handover_site_leads == 0 and handover_site_age_seconds < 10) unless max by (cluster, namespace, job, group) (handover_site_other_leads == 1) unless max by (cluster, namespace, job, group) (last_over_time(handover_job_removed[5m]) == 1))
         for: 10s
         labels:
           severity: critical
@@ -170,6 +170,22 @@ groups:
         annotations:
           summary: "{{ $labels.method }} is overdue by {{ $value | humanizeDuration }}"
           remedy: "The job has no leader, its last run hangs, or its scheduler is busy. See docs/operations/runbook.md#a-job-does-not-run"
+      - alert: HandoverJobFailed
+        expr: max by (cluster, namespace, job, leadership, method) (handover_job_consecutive_failures) > 0 unless max by (cluster, namespace, job, leadership, method) (handover_job_paused) == 1
+        for: 0s
+        labels:
+          severity: warning
+        annotations:
+          summary: "the last run of {{ $labels.method }} has failed"
+          remedy: "The operations page and 'ha-admin job list' show the error. See docs/operations/runbook.md#a-job-does-not-run"
+      - alert: HandoverJobPaused
+        expr: max by (cluster, namespace, job, leadership, method) (handover_job_paused) == 1
+        for: 1d
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.method }} has been paused for a day"
+          remedy: "Resume it with 'ha-admin job resume'. See docs/operations/runbook.md#a-job-does-not-run"
       - alert: HandoverOutboxLate
         expr: max by (cluster, namespace, job, group) (handover_outbox_age_seconds and handover_leads == 1) > 300
         for: 0s

@@ -114,8 +114,11 @@ final class ClusterVerdict {
     }
 
     /** Reads the profiles and the records, and returns the verdict on the groups that were added. */
-    OpsVerdict form(ConfigurationStore store, List<Member> members) {
+    OpsVerdict form(ConfigurationStore store, List<Member> members, ServiceState service) {
         List<Problem> blindSpots = new ArrayList<>();
+        if (!service.problem().isEmpty()) {
+            blindSpots.add(new Problem(State.UNKNOWN, "The jobs cannot be read", service.problem(), "", "", ""));
+        }
         Continuity records = null;
         try {
             records = Store.answer(Continuity.readAll(store), store);
@@ -138,7 +141,8 @@ final class ClusterVerdict {
         // The answers are newer than the profiles, but have nothing of the application.
         facts.profiles().values().stream()
                 .filter(Profile::running)
-                .flatMap(profile -> FindingsPart.decode(profile).stream())
+                .flatMap(profile ->
+                        service.findings().getOrDefault(profile.node(), FindingsPart.decode(profile)).stream())
                 .filter(finding -> finding.kind() == Kind.CRITICAL || finding.kind() == Kind.WARNING)
                 .forEach(findings::add);
         findings.sort(Comparator.comparing(Finding::node));
@@ -147,6 +151,7 @@ final class ClusterVerdict {
             blindSpots.add(Verdicts.withoutGroups());
         }
         silent.keySet().removeAll(ended);
-        return Verdicts.of(new Observation(null, facts, records, findings, Set.of(), ended, silent, blindSpots));
+        return Verdicts.of(new Observation(
+                null, facts, records, findings, Set.of(), ended, silent, blindSpots, Set.of(), service.jobs()));
     }
 }

@@ -30,6 +30,8 @@ final class CommandCatalog {
     private static final CommandOption ANY_GROUP = of("--group", NAME, "only this group; default: all");
     private static final CommandOption GROUP = required("--group", NAME, "name of the group");
     private static final CommandOption BY = of("--by", NAME, "your name, for the records; default: the user");
+    private static final CommandOption JOB =
+            word("JOB", "as 'job list' shows it, or the name of its method or leadership if that is unique");
     private static final CommandOption DIAL = of(
             "--dial",
             ADDRESSES,
@@ -124,8 +126,9 @@ final class CommandCatalog {
     static final List<AdminCommand> ALL = List.of(
             new AdminCommand(
                     "status",
-                    "shows the leaders, the in-sync replicas, the problems and the verdict",
-                    "Each replica has a line with its role, indexes and fault, or the reason why its node"
+                    "shows the verdict, the release, jobs, guards, backup, timeline and groups",
+                    "Of more than eight groups, the text shows those with problems. "
+                            + "Each replica has a line with its role, indexes and fault, or the reason why its node"
                             + " does not answer. 'missing' lists the nodes that have started with a group and are "
                             + "not in sync, or have no current copy on a following site. The 'problems' of a group "
                             + "have lasted for a second: a leader that does not serve, an in-sync replica that "
@@ -134,6 +137,31 @@ final class CommandCatalog {
                             + "does not answer is a problem of the whole cluster. Problems give "
                             + "exit code 4, and so does a verdict of Critical or Down.",
                     all(List.of(ANY_GROUP), CLUSTER)),
+            new AdminCommand(
+                    "job list",
+                    "shows the jobs with their last runs",
+                    "Asks the configuration store only. Successes of a frequent job can be a minute old.",
+                    CLUSTER),
+            new AdminCommand(
+                    "job run",
+                    "runs a job once, now",
+                    "The job's leader begins the run, after one that is under way. The command does not wait for it.",
+                    all(List.of(JOB, BY), CLUSTER)),
+            new AdminCommand(
+                    "job pause",
+                    "begins no further run of a job",
+                    "The pause outlasts deployments, and is a warning until 'job resume'.",
+                    all(List.of(JOB, BY), CLUSTER)),
+            new AdminCommand(
+                    "job resume",
+                    "ends the pause of a job",
+                    "The job follows its schedule again.",
+                    all(List.of(JOB, BY), CLUSTER)),
+            new AdminCommand(
+                    "job forget",
+                    "marks a job as removed",
+                    "Needed only if the last instance with the job was killed. It is refused while an instance has it.",
+                    all(List.of(JOB, BY), CLUSTER)),
             new AdminCommand(
                     "config show",
                     "shows the stored configuration of a group",

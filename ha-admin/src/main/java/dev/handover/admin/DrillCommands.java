@@ -212,8 +212,7 @@ final class DrillCommands {
 
     /** Returns the name of the requester, for the records. */
     private String by() {
-        String name = arguments.get("--by");
-        return name == null ? "ha-admin of " + System.getProperty("user.name", "unknown") : text("--by", name);
+        return new Operator(arguments).name();
     }
 
     private static String text(String option, String value) {

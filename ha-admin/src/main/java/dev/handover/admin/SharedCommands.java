@@ -49,10 +49,6 @@ final class SharedCommands {
         node = isLocal ? NodeId.of(arguments.required("--node")) : best(Store.configuration(access.store(), group));
     }
 
-    static boolean has(String command) {
-        return command.matches("(map|counter|lock|session) .*");
-    }
-
     static ExitCode run(String command, Arguments arguments, Output output, Nodes.Access access)
             throws IOException, RefusedException {
         List<String> words = arguments.words().stream().map(Escapes::parse).toList();

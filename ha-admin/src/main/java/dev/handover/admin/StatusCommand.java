@@ -18,6 +18,7 @@ import dev.handover.replication.recovery.MovedGroup;
 import dev.handover.replication.recovery.SkippedEntries;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,9 @@ final class StatusCommand {
 
     private static final long PAUSE_MILLIS = 200;
 
+    /** With more groups, the text leaves out those without a problem. */
+    private static final int FEW_GROUPS = 8;
+
     /** The state of a group at one moment. */
     private record Seen(GroupId group, @Nullable Configuration stored, List<Status> replicas, List<String> problems) {}
 
@@ -59,18 +63,20 @@ final class StatusCommand {
     /** The nodes that were announced at the last look. */
     private List<Member> members = List.of();
 
+    private ServiceState service = ServiceState.NONE;
+
     StatusCommand(Nodes.Access access) {
         this.access = access;
         store = access.store();
     }
 
-    /** Returns the verdict with which the status of all groups ends. */
+    /** Returns the verdict of the status of all groups. */
     OpsVerdict verdict() throws IOException {
         ClusterVerdict cluster = new ClusterVerdict();
         for (Seen one : settled(null).groups()) {
             cluster.add(one.group(), one.stored(), one.replicas(), missing(one));
         }
-        return cluster.form(store, members);
+        return cluster.form(store, members, service);
     }
 
     /** Shows all groups, and the verdict on the cluster. */
@@ -93,10 +99,12 @@ final class StatusCommand {
         ClusterVerdict cluster = new ClusterVerdict();
         for (Seen one : seen) {
             List<NodeId> missing = missing(one);
-            groups.add(describe(one, missing));
+            if (output.isJson() || seen.size() <= FEW_GROUPS || !one.problems().isEmpty() || !missing.isEmpty()) {
+                groups.add(describe(one, missing));
+            }
             cluster.add(one.group(), one.stored(), one.replicas(), missing);
         }
-        OpsVerdict verdict = cluster.form(store, members);
+        OpsVerdict verdict = cluster.form(store, members, service);
         List<String> problems = new ArrayList<>();
         if (seen.isEmpty()) {
             problems.add("no group is stored there; check " + Store.options(store));
@@ -117,14 +125,14 @@ final class StatusCommand {
                     .withAll(ofCluster)
                     .with("verdict", VerdictText.fields(verdict)));
         } else {
+            if (groups.size() < seen.size()) {
+                ofCluster.with(
+                        "groups without a problem", seen.size() - groups.size() + "; --group or --json shows them");
+            }
             if (!ofCluster.isEmpty()) {
                 groups.add(ofCluster);
             }
-            output.print("groups", groups);
-            if (!groups.isEmpty()) {
-                output.part("");
-            }
-            VerdictText.lines(verdict).forEach(output::part); // last, where a terminal shows it
+            printText(verdict, groups, output);
         }
         problems.forEach(output::complain);
         return problems.isEmpty()
@@ -132,6 +140,17 @@ final class StatusCommand {
                         && seen.stream().allMatch(one -> one.problems().isEmpty())
                 ? ExitCode.DONE
                 : ExitCode.PROBLEMS;
+    }
+
+    private void printText(OpsVerdict verdict, List<CommandResult> groups, Output output) {
+        VerdictText.lines(verdict).forEach(output::part);
+        OverviewText.lines(service.overview(), Instant.now()).forEach(output::part);
+        if (!groups.isEmpty()) {
+            output.part("");
+            output.print("groups", groups);
+            output.part("");
+            output.part(Text.visible(verdict.headline())); // again, where a terminal shows it
+        }
     }
 
     /** Shows one group. */
@@ -220,12 +239,23 @@ final class StatusCommand {
         try (Nodes nodes = access.connect()) {
             if (only == null) {
                 groups.addAll(Store.answer(store.groups(), store));
+                service = ServiceState.read(store, nodes.members());
+                groups.removeIf(group -> service.removedGroups().contains(group.value()));
                 nodes.members().forEach(member -> groups.addAll(member.logs().keySet()));
             } else {
                 groups.add(only);
             }
             members = nodes.members();
             statuses = nodes.statuses(groups);
+            if (only == null) {
+                service = service.asking(
+                        nodes,
+                        statuses.stream()
+                                .filter(status -> status.problem() == null)
+                                .map(status -> status.member().node())
+                                .distinct()
+                                .toList());
+            }
             clocks = Store.answer(
                     ClockCheck.read(
                             store.records(),

@@ -24,10 +24,12 @@ final class SwitchCommand {
     private final boolean waits;
     private final State kind;
     private final String text;
+    private final Operator operator;
 
     SwitchCommand(Arguments arguments) {
         service = arguments.required("--service");
         RecordStore.checkName(SwitchRequest.name(service));
+        operator = new Operator(arguments);
         idle = arguments.has("--idle");
         waits = arguments.has("--wait");
         atMostOne(arguments, "--idle", "--wait");
@@ -78,6 +80,9 @@ final class SwitchCommand {
         }
         long first = before.lastNumber() + (before.open().isPresent() ? 0 : 1);
         String answer = waits && kind == State.STATUS ? "" : request(store, first, output);
+        if (kind != State.STATUS) {
+            operator.record(store, "switch", output);
+        }
         StoredSwitch record = StoredSwitch.read(store, service);
         Step last = record.last().orElse(null);
         CommandResult result = new CommandResult().with("service", service);

@@ -34,7 +34,7 @@ class ClusterVerdictTest {
         ClusterVerdict cluster = new ClusterVerdict();
         cluster.add(GROUP, new Configuration(LOG, 7, inSync.get(0), inSync, 1, 1, LOG, ""), List.of(replicas), missing);
         try (ConfigurationStore store = new InMemoryConfigurationStore().connect()) {
-            return cluster.form(store, Stream.of(replicas).map(Status::member).toList());
+            return cluster.form(store, Stream.of(replicas).map(Status::member).toList(), ServiceState.NONE);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.handover.netty.ops;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.handover.HandoverException;
+import dev.handover.ops.OpsAccess;
 import dev.handover.ops.OpsHealth;
 import dev.handover.ops.OpsModel;
 import dev.handover.ops.OpsPage;
@@ -22,6 +23,7 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -48,6 +50,7 @@ final class OpsRoutes {
     private final OpsModel model;
     private final @Nullable Supplier<String> metrics;
     private final byte @Nullable [] token;
+    private final @Nullable OpsAccess access;
     private final boolean loopback;
     private final Executor scraper;
 
@@ -55,22 +58,24 @@ final class OpsRoutes {
             OpsModel model,
             @Nullable Supplier<String> metrics,
             byte @Nullable [] token,
+            @Nullable OpsAccess access,
             InetSocketAddress address,
             Executor scraper) {
         this.model = model;
         this.metrics = metrics;
         this.token = token;
+        this.access = access;
         loopback = address.getAddress().isLoopbackAddress();
         this.scraper = scraper;
     }
 
     /** Returns what the page shows. Without a token, no action could be carried out, so none is offered. */
     OpsSnapshot snapshot() {
-        return shown(model, token != null);
+        return shown(model.snapshot(), access);
     }
 
-    static OpsSnapshot shown(OpsModel model, boolean acts) {
-        return acts ? model.snapshot() : model.snapshot().withoutActions();
+    static OpsSnapshot shown(OpsSnapshot snapshot, @Nullable OpsAccess access) {
+        return access == null ? snapshot.withoutActions() : access.offering(snapshot);
     }
 
     /** Returns why a request is refused before it is handled; null if it is not. */
@@ -117,7 +122,9 @@ final class OpsRoutes {
                     completedFuture(OpsAnswer.of(
                             "text/plain; charset=utf-8", model.dependencies().toMermaid()));
                 case "/status.json" ->
-                    completedFuture(OpsAnswer.of("application/json", snapshot().toJson()));
+                    model.currentSnapshot()
+                            .thenApply(now -> OpsAnswer.of(
+                                    "application/json", shown(now, access).toJson()));
                 default ->
                     completedFuture(OpsAnswer.text(
                             HttpResponseStatus.NOT_FOUND,
@@ -198,11 +205,13 @@ final class OpsRoutes {
         if (subject == null) {
             throw new IllegalArgumentException("the form has no subject");
         }
-        CompletableFuture<OpsAnswer> answer = model.perform(
+        CompletableFuture<OpsAnswer> answer = Objects.requireNonNull(access, "there is a token")
+                .perform(
                         name,
                         subject,
                         target == null || target.isEmpty() ? null : target,
-                        confirmed == null ? "" : confirmed)
+                        confirmed == null ? "" : confirmed,
+                        "the token's holder")
                 .thenApply(done -> OpsAnswer.text(HttpResponseStatus.OK, done).withOutcome(DONE));
         return Timers.SHARED.orTimeout(answer, ACTION_SECONDS, TimeUnit.SECONDS).exceptionally(OpsRoutes::failed);
     }
@@ -249,6 +258,9 @@ final class OpsRoutes {
                     .withOutcome(UNKNOWN);
         }
         String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
+        if (cause instanceof IllegalArgumentException) {
+            return OpsAnswer.text(HttpResponseStatus.BAD_REQUEST, reason).withOutcome(REFUSED);
+        }
         return cause instanceof HandoverException known && known.retry() == HandoverException.Retry.MAY_APPLY_TWICE
                 ? OpsAnswer.text(HttpResponseStatus.GATEWAY_TIMEOUT, reason).withOutcome(UNKNOWN)
                 : OpsAnswer.text(HttpResponseStatus.CONFLICT, reason).withOutcome(REFUSED);

@@ -6,6 +6,7 @@ import dev.handover.io.internal.Addresses;
 import dev.handover.netty.TlsOptions;
 import dev.handover.netty.port.AcceptGuard;
 import dev.handover.netty.port.NettyVersion;
+import dev.handover.ops.OpsAccess;
 import dev.handover.ops.OpsModel;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -74,13 +75,17 @@ public final class OpsServer implements Expiring, AutoCloseable {
     private final OpsTls tls;
     private final Channel listener;
     private final Registration changes;
+    private final @Nullable OpsAccess access;
 
     private OpsServer(Builder options) throws IOException {
         this.options = options;
         tls = new OpsTls(options.tls, options.clientCertificates, options.timeout);
         loop = new Loop("ops-port");
         channels = new DefaultChannelGroup(loop.one(), true);
-        events = new OpsEvents(() -> OpsRoutes.shown(options.model, options.token != null), options.maxViewers);
+        access = options.token == null
+                ? null
+                : options.model.allowActions(new String(options.token, StandardCharsets.US_ASCII));
+        events = new OpsEvents(() -> OpsRoutes.shown(options.model.snapshot(), access), options.maxViewers);
         scraper = new ThreadPoolExecutor(0, 1, 5, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_SCRAPES), task -> {
             Thread created = new Thread(task, "ops-metrics");
             created.setDaemon(true);
@@ -101,6 +106,7 @@ public final class OpsServer implements Expiring, AutoCloseable {
                     options.address,
                     "the operations port");
         } catch (IOException | RuntimeException e) {
+            closeAccess();
             loop.end();
             tls.close();
             throw e;
@@ -110,6 +116,12 @@ public final class OpsServer implements Expiring, AutoCloseable {
                 loop.one().execute(events::send);
             }
         });
+    }
+
+    private void closeAccess() {
+        if (access != null) {
+            access.close();
+        }
     }
 
     /** Returns a builder for a server of this model. */
@@ -143,6 +155,7 @@ public final class OpsServer implements Expiring, AutoCloseable {
     @Override
     public void close() {
         changes.close();
+        closeAccess();
         listener.close();
         channels.close();
         scraper.shutdownNow();
@@ -166,7 +179,7 @@ public final class OpsServer implements Expiring, AutoCloseable {
                 .addLast(new HttpObjectAggregator(MAX_BODY_BYTES, true))
                 .addLast(new WriteTimeoutHandler(timeout, TimeUnit.MILLISECONDS))
                 .addLast(new OpsRequests(
-                        new OpsRoutes(options.model, options.metrics, options.token, options.address, scraper),
+                        new OpsRoutes(options.model, options.metrics, options.token, access, options.address, scraper),
                         events,
                         tls,
                         timeout));

@@ -145,7 +145,7 @@ public record Risk(
          * A hand-over, a killed leader or a lost machine has no proof, or one that is too old. Reported only for groups
          * with two replicas or more. A notice.
          */
-        NOT_SURVIVED("failure not survived"),
+        NOT_SURVIVED("failure not tested"),
         /** A risk of the application, or of a kind that only a later release knows. */
         OTHER("other risk");
 

@@ -16,6 +16,7 @@ import dev.handover.replication.internal.NodeColours;
 import dev.handover.replication.internal.NodeEnvironments;
 import dev.handover.replication.internal.NodeJobPorts;
 import dev.handover.replication.internal.NodeVetoes;
+import dev.handover.replication.internal.OpsChannels;
 import dev.handover.replication.internal.context.AnswerObserver;
 import dev.handover.replication.internal.extensions.ArchiveExtension;
 import dev.handover.replication.internal.extensions.ContinuityExtension;
@@ -73,6 +74,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HaNode implements AutoCloseable, Continuity.Source {
     static {
+        OpsChannels.install(node -> node.runtime.peers().operations());
         NodeVetoes.install(node -> node.runtime.vetoes());
         NodeEnvironments.install(node -> node.runtime.environment());
         NodeJobPorts.install(node -> node.runtime.shutdown().jobs());

@@ -174,6 +174,16 @@ enum HandoverMeter {
             "",
             "1 if a blue-green service runs another version than the wanted one, outside a switch",
             "node"),
+    LIVE(
+            "handover.switch.live",
+            "",
+            "1 if this instance has the live colour of a blue-green service",
+            "node",
+            "service",
+            "colour",
+            "version"),
+    WAY_BACK("handover.switch.way.back", "", "1 if an operator can go back to the previous version", "node", "service"),
+    ARCHIVE_REACH("handover.archive.reach", "seconds", "how far back the group can be restored", "group", "node"),
     ARCHIVE_BEHIND(
             "handover.archive.behind",
             "entries",

@@ -15,6 +15,7 @@ import dev.handover.replication.NodeScore;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.StoreStatus;
 import dev.handover.replication.internal.NodeColours;
+import dev.handover.replication.internal.NodeEnvironments;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -25,6 +26,7 @@ import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -155,6 +157,7 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
             if (owner.node.archiveStatus(group).isPresent()) {
                 meters.add(archive(owner, HandoverMeter.ARCHIVE_BEHIND, tags, group, OfGroup::entriesBehind));
                 meters.add(archive(owner, HandoverMeter.ARCHIVE_DAMAGED, tags, group, ArchiveStatus::damaged));
+                meters.add(archive(owner, HandoverMeter.ARCHIVE_REACH, tags, group, owner::reachSeconds));
                 meters.add(archive(owner, HandoverMeter.ARCHIVE_AGE, tags, group, OfGroup::ageSeconds));
                 meters.add(archive(owner, HandoverMeter.ARCHIVE_INTERVAL, tags, group, OfGroup::intervalSeconds));
                 meters.add(archive(
@@ -282,6 +285,7 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
         private @Nullable Registration events;
         private Registration budgets = () -> {};
         private Registration jobs = () -> {};
+        private Registration colours = () -> {};
         private boolean closed;
 
         Bound(HaNode node, MeterRegistry registry) {
@@ -301,6 +305,7 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
             ContinuityMeters.ofNode(node, registry, ofNode);
             budgets = BudgetMeters.start(node, registry);
             jobs = JobMeters.start(node, registry);
+            colours = ColourMeters.start(node, registry);
             ofNode.add(score(HandoverMeter.SLOWNESS, NodeScore::slowness));
             ofNode.add(score(HandoverMeter.SLOW, score -> score.slow() ? 1 : 0));
             ofNode.add(Gauge.builder(
@@ -325,6 +330,13 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
             }
             events = node.events().subscribe(this::accept);
             node.groups().forEach(this::of);
+        }
+
+        private double reachSeconds(ArchiveStatus status) {
+            Instant since = status.restorableSince();
+            return since == null
+                    ? Double.NaN
+                    : Duration.between(since, NodeEnvironments.of(node).now()).toSeconds();
         }
 
         private Gauge score(HandoverMeter meter, ToDoubleFunction<NodeScore> value) {
@@ -392,6 +404,7 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
             groups.clear();
             budgets.close();
             jobs.close();
+            colours.close();
             ofNode.forEach(registry::remove);
             ofNode.clear();
         }

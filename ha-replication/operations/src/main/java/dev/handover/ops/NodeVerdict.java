@@ -12,6 +12,8 @@ import dev.handover.continuity.internal.risk.ClusterFacts;
 import dev.handover.coordination.Member;
 import dev.handover.event.HaEvent;
 import dev.handover.internal.Environment;
+import dev.handover.jobs.internal.JobBoard;
+import dev.handover.jobs.internal.JobStatus;
 import dev.handover.ops.OpsVerdict.Problem;
 import dev.handover.ops.OpsVerdict.State;
 import dev.handover.ops.internal.verdict.Finding;
@@ -126,19 +128,39 @@ final class NodeVerdict implements AutoCloseable {
         return steady;
     }
 
+    /** Returns the present findings of this node as the others get them. */
+    List<Finding> reported(List<Finding> own) {
+        return List.copyOf(steady(own).values());
+    }
+
+    /** Begins to read the profiles if they are old, and returns whether waiting would bring nothing newer. */
+    boolean demand() {
+        boolean isRead = source.knownFacts().isPresent() && source.isCurrent();
+        return isRead || !source.isOn();
+    }
+
     /**
      * Returns the verdict, without waiting.
      *
      * @param own the present findings of this node
+     * @param live the present findings of the nodes that answer; they replace those in their profiles
      * @param paused whether this process was suspended until a moment ago
      */
-    OpsVerdict of(List<Finding> own, boolean hasElections, boolean paused) {
+    OpsVerdict of(
+            List<Finding> own,
+            Map<NodeId, List<Finding>> live,
+            List<JobStatus> jobs,
+            boolean hasElections,
+            boolean paused) {
         wantedUntilNanos = environment.nanoTime() + WANTED_NANOS;
         boolean isCurrent = source.isCurrent();
         ClusterFacts read = source.knownFacts().orElse(null);
         Set<NodeId> reached = new TreeSet<>(List.of(node.id()));
         ClusterFacts facts = present(read, reached);
         List<Finding> findings = new ArrayList<>(steady(own).values());
+        live.values().forEach(findings::addAll);
+        Set<NodeId> reporting = new TreeSet<>(live.keySet());
+        reporting.add(node.id());
         List<Problem> blindSpots = new ArrayList<>();
         if (paused) {
             blindSpots.add(unknown("This process was suspended until a moment ago", "What it knows may be old.", ""));
@@ -157,23 +179,33 @@ final class NodeVerdict implements AutoCloseable {
         if (read != null && !isCurrent || read == null && source.isOn()) {
             blindSpots.add(unknown("The reports of the nodes are being read", "This usually takes a moment.", ""));
         } else if (facts.storeProblem().isEmpty()) {
-            addReports(facts, findings, blindSpots);
+            addReports(facts, reporting, findings, blindSpots);
         } else { // The reports are old. A fault lasts until a restart, which needs the store.
             facts.profiles().values().stream()
-                    .filter(profile -> profile.running() && !profile.node().equals(node.id()))
+                    .filter(profile -> profile.running() && !reporting.contains(profile.node()))
                     .flatMap(profile -> FindingsPart.decode(profile).stream())
                     .filter(finding -> finding.kind() == Kind.FAULT)
                     .forEach(findings::add);
         }
         findings.sort(Comparator.comparing(Finding::node));
         return Verdicts.of(new Observation(
-                node.id(), facts, node.continuity(), findings, reached, Set.of(), new TreeMap<>(), blindSpots));
+                node.id(),
+                facts,
+                node.continuity(),
+                findings,
+                reached,
+                Set.of(),
+                new TreeMap<>(),
+                blindSpots,
+                reporting,
+                jobs));
     }
 
     /** Returns what was read, with what this node knows now, and adds the nodes that its replicas are connected to. */
     private ClusterFacts present(@Nullable ClusterFacts read, Set<NodeId> reached) {
         ClusterFacts.Stored stored = read == null ? ClusterFacts.Stored.NONE : read.stored();
         Map<GroupId, Configuration> configurations = new TreeMap<>(stored.configurations());
+        JobBoard.of(node).removedGroups().forEach(group -> configurations.remove(GroupId.of(group)));
         for (GroupId group : node.groups()) {
             GroupStatus status = node.status(group).orElse(null);
             Configuration known = status == null ? null : status.configuration();
@@ -207,11 +239,12 @@ final class NodeVerdict implements AutoCloseable {
         return read == null ? "" : read.storeProblem();
     }
 
-    private void addReports(ClusterFacts facts, List<Finding> findings, List<Problem> blindSpots) {
+    private void addReports(
+            ClusterFacts facts, Set<NodeId> reporting, List<Finding> findings, List<Problem> blindSpots) {
         SortedSet<NodeId> mute = new TreeSet<>();
         for (Member member : facts.members().values()) {
             Profile profile = facts.profiles().get(member.node());
-            if (member.node().equals(node.id())) {
+            if (reporting.contains(member.node())) {
                 continue;
             } else if (profile != null && profile.part(FindingsPart.NAME).isPresent()) {
                 findings.addAll(FindingsPart.decode(profile));

@@ -44,11 +44,12 @@ final class OpsDrains {
         String name = node.id().value();
         return List.of(
                 node.isDraining()
-                        ? handler("resume", name, "lets this node lead again", target -> node.resume()
+                        ? handler("resume", name, List.of(), "lets this node lead again", target -> node.resume()
                                 .thenApply(done -> "may lead again"))
                         : handler(
                                 "drain",
                                 name,
+                                List.of(),
                                 "transfers all leaderships of this node, which accepts none until it is resumed or"
                                         + " restarted",
                                 target -> node.drain(mayGive(node) ? TIMEOUT : SHORT)
@@ -58,15 +59,17 @@ final class OpsDrains {
     /** Returns the actions for partitions. {@code node} has joined their groups. */
     static List<OpsHandler> of(Partitions partitions, HaNode node) {
         String name = partitions.name();
+        List<String> self = List.of(node.id().value());
         return List.of(
                 partitions.isDraining()
-                        ? handler("resume", name, "lets this instance lead its share again", target -> partitions
+                        ? handler("resume", name, self, "lets the instance lead its share again", target -> partitions
                                 .resume()
                                 .thenApply(done -> "gets its share again; the table shows when"))
                         : handler(
                                 "drain",
                                 name,
-                                "transfers all partitions of this instance, which accepts none until it is resumed or"
+                                self,
+                                "transfers all partitions of the instance, which accepts none until it is resumed or"
                                         + " restarted",
                                 target -> partitions
                                         .drain(mayGive(node) ? TIMEOUT : SHORT)
@@ -74,7 +77,11 @@ final class OpsDrains {
     }
 
     private static OpsHandler handler(
-            String action, String subject, String help, Function<@Nullable String, CompletionStage<String>> run) {
-        return new OpsHandler(new OpsAction(action, subject, List.of(), help), run);
+            String action,
+            String subject,
+            List<String> targets,
+            String help,
+            Function<@Nullable String, CompletionStage<String>> run) {
+        return new OpsHandler(new OpsAction(action, subject, targets, help), run);
     }
 }

@@ -60,6 +60,18 @@ final class OpsJson {
             texts("targets", action.targets());
             text("help", action.help());
         });
+        name("overview");
+        object(() -> snapshot.overview().forEach((table, rows) -> each(table, rows, row -> row.forEach(this::field))));
+    }
+
+    private void field(String name, Object value) {
+        if (value instanceof Long whole) {
+            number(name, whole.longValue());
+        } else if (value instanceof Boolean set) {
+            flag(name, set);
+        } else {
+            text(name, value.toString());
+        }
     }
 
     private void verdict(OpsVerdict verdict) {

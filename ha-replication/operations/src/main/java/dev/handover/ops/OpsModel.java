@@ -1,33 +1,32 @@
 package dev.handover.ops;
 
-import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.OutcomeUnknownException;
-import dev.handover.Redundancy;
 import dev.handover.Registration;
-import dev.handover.Role;
 import dev.handover.continuity.Dependencies;
 import dev.handover.event.HaEvent;
 import dev.handover.guard.GuardRegistry;
 import dev.handover.internal.ApplicationFutures;
 import dev.handover.internal.Environment;
+import dev.handover.jobs.internal.JobBoard;
+import dev.handover.jobs.internal.JobStatus;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.leadership.Pausable;
 import dev.handover.logging.Loggers;
-import dev.handover.replication.GroupStatus;
+import dev.handover.ops.internal.overview.FindingRows;
+import dev.handover.ops.internal.overview.Questions;
+import dev.handover.ops.internal.overview.Row;
+import dev.handover.ops.internal.verdict.Finding;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.ReplicatedLog;
-import dev.handover.replication.TransferResult;
 import dev.handover.replication.internal.NodeEnvironments;
-import dev.handover.replication.internal.settings.ReplicaLimits;
+import dev.handover.replication.internal.OpsChannels;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import dev.handover.takeover.bluegreen.SwitchPlan;
 import dev.handover.takeover.partition.Partitions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -38,9 +37,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -68,12 +70,13 @@ public final class OpsModel implements AutoCloseable {
     private static final Logger LOG = Loggers.of(OpsModel.class);
 
     private static final int MAX_ITEMS = 500;
+    private static final long POLL_MILLIS = 25;
+    private static final int POLLS = 80;
 
     private final HaNode node;
     private final Environment environment;
     private final OpsHealth health;
     private final Timeline timeline = new Timeline(MAX_EVENTS);
-    private final Map<GroupId, History> histories = new TreeMap<>();
     private final Map<String, LeadershipSource> elections = new ConcurrentSkipListMap<>();
     private final List<Supplier<List<OpsItem>>> items = new CopyOnWriteArrayList<>();
     private final List<OpsHandler> actions = new CopyOnWriteArrayList<>();
@@ -84,6 +87,14 @@ public final class OpsModel implements AutoCloseable {
     private final Registration events;
     private final Pauses pauses;
     private final NodeVerdict verdict;
+    private final OpsGroups groups;
+    private final PeerReports peers;
+    private final ActionRouter router;
+    private final Overview overview;
+    /** Answers other nodes, because the application's suppliers and actions must not run on the transport's threads. */
+    private final ExecutorService responders;
+
+    private final Registration questions;
 
     /** Node ids that are used twice, as of the last sample. Used only by the model's thread. */
     private Set<NodeId> duplicates = Set.of();
@@ -97,8 +108,18 @@ public final class OpsModel implements AutoCloseable {
         pauses = new Pauses(environment.nanoTime());
         health = new OpsHealth(node, elections, services, confirmTimeout, reuse);
         verdict = new NodeVerdict(node, environment);
+        groups = new OpsGroups(node, environment, timeline);
+        peers = new PeerReports(node, environment);
+        ActionHistory history = new ActionHistory(node, environment);
+        router = new ActionRouter(node, this::handlers, peers, history);
+        overview = new Overview(node, peers, history);
+        responders = environment.newPool(node.id() + "-ops-answers", 2, Duration.ofSeconds(5));
         sampler = new Sampler(environment, node.id(), this::tick, this::notifyListeners);
         events = node.events().subscribe(this::accept);
+        questions = OpsChannels.of(node).respond(text -> CompletableFuture.completedFuture(
+                        Row.decode(text).get(0))
+                .thenComposeAsync(this::answer, responders)
+                .thenApply(Row::encode));
         sampler.start();
     }
 
@@ -130,6 +151,14 @@ public final class OpsModel implements AutoCloseable {
         if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
             throw new IllegalArgumentException(name + " " + value + " is not between " + least + " and " + most);
         }
+    }
+
+    /**
+     * Sets the name and the version of the application, which the page shows. An empty text keeps the default: the name
+     * of the cluster, and the node's attribute {@code version}.
+     */
+    public void application(String name, String version) {
+        overview.application(name, Objects.requireNonNull(version, "version"));
     }
 
     /** Returns the dependencies of the node's application, which the page shows and readiness follows. */
@@ -204,9 +233,11 @@ public final class OpsModel implements AutoCloseable {
     public Registration guards(GuardRegistry registry) {
         Registration shown = items(OpsGuards.guards(registry));
         Registration needed = dependencies().add(registry);
+        Registration summed = overview.guards().add(registry);
         return () -> {
             shown.close();
             needed.close();
+            summed.close();
             dependencies().outage(); // ends the troubles of their breakers
         };
     }
@@ -236,35 +267,80 @@ public final class OpsModel implements AutoCloseable {
         return () -> listeners.remove(changed);
     }
 
-    /** Returns the current state. */
+    /**
+     * Returns the state once the other nodes and the store have answered, after at most two seconds. There is a wait
+     * only if no snapshot was taken in the last minute.
+     */
+    public CompletableFuture<OpsSnapshot> currentSnapshot() {
+        return ApplicationFutures.of(environment, whenCurrent(POLLS).thenApply(current -> snapshot()));
+    }
+
+    private CompletableFuture<Boolean> whenCurrent(int polls) {
+        boolean hasOverview = overview.demand();
+        if ((verdict.demand() && hasOverview) || polls == 0 || responders.isShutdown()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return environment
+                .timers()
+                .completeOnTimeout(new CompletableFuture<Boolean>(), true, POLL_MILLIS, TimeUnit.MILLISECONDS)
+                .thenComposeAsync(waited -> whenCurrent(polls - 1), responders);
+    }
+
+    /** Returns the state as this node knows it, with the actions of this node. */
     public OpsSnapshot snapshot() {
         long paused = pauses.detectPause(environment.nanoTime());
-        List<OpsGroup> groups = new ArrayList<>();
-        for (GroupId group : node.groups()) {
-            node.status(group).ifPresent(status -> groups.add(shown(group, status)));
-        }
+        overview.demand();
+        List<JobStatus> jobs = JobBoard.of(node).jobs();
         List<OpsItem> own = ownItems();
         List<OpsItem> shown = new ArrayList<>(own);
         node.duplicateNodes()
                 .forEach((id, detail) ->
                         shown.add(new OpsItem("node ids", id.value(), OpsLevel.BAD, "used twice", new TreeMap<>())));
         shown.addAll(OpsDependencies.items(dependencies().list()));
+        shown.addAll(OpsJobs.items(jobs));
         shown.addAll(OpsVoters.items(node));
         shown.addAll(OpsArchives.items(node, environment.now()));
         shown.addAll(OpsSites.items(node));
         shown.addAll(OpsContinuity.items(node.continuity(), environment.now()));
         List<OpsElection> known = knownElections();
+        Map<NodeId, List<Finding>> live = new TreeMap<>();
+        peers.current().forEach((peer, report) -> live.put(peer, FindingRows.decode(peer, report)));
         return new OpsSnapshot(
                 environment.now(),
                 node.id().value(),
                 version.get(),
-                groups,
+                groups.list(),
                 known,
                 timeline.lines(),
                 shown,
                 handlers().stream().map(OpsHandler::action).toList(),
                 paused,
-                verdict.of(NodeFindings.of(node, own, known), !known.isEmpty(), paused > 0));
+                verdict.of(NodeFindings.of(node, own, known), live, jobs, !known.isEmpty(), paused > 0),
+                overview.rows(jobs).stream()
+                        .collect(Collectors.groupingBy(
+                                Row::table,
+                                TreeMap::new,
+                                Collectors.mapping(
+                                        row -> Collections.unmodifiableMap(row.fields()), Collectors.toList()))));
+    }
+
+    private CompletableFuture<List<Row>> answer(Row question) {
+        return switch (question.table()) {
+            case Questions.ACT -> router.forwarded(question).thenApply(List::of);
+            case Questions.OVERVIEW -> whenCurrent(POLLS).thenApply(current -> overview.rows(List.of()));
+            case Questions.REPORT -> {
+                List<Row> rows = new ArrayList<>(FindingRows.encode(verdict.reported(findings())));
+                rows.addAll(overview.own());
+                rows.addAll(router.offers());
+                yield CompletableFuture.completedFuture(rows);
+            }
+            default ->
+                throw new IllegalArgumentException("this release does not know the question " + question.table());
+        };
+    }
+
+    private List<Finding> findings() {
+        return NodeFindings.of(node, ownItems(), knownElections());
     }
 
     /** Returns the items whose problems the verdict does not learn from the groups or the records of the cluster. */
@@ -293,7 +369,7 @@ public final class OpsModel implements AutoCloseable {
     }
 
     /**
-     * Carries out an operator's request. The caller must have authenticated the operator.
+     * Carries out an operator's request on this node. The caller must have authenticated the operator.
      *
      * @param name name of an action that {@link #snapshot} offers
      * @param target chosen target; null for none. A transfer without a target goes to the best node
@@ -304,55 +380,36 @@ public final class OpsModel implements AutoCloseable {
      */
     public CompletableFuture<String> perform(
             String name, String subject, @Nullable String target, String confirmation) {
-        OpsHandler handler = handlers().stream()
-                .filter(each -> each.action().name().equals(name)
-                        && each.action().subject().equals(subject))
-                .findFirst()
-                .orElseThrow(
-                        () -> new IllegalArgumentException("'" + name + "' of '" + subject + "' is not offered by node "
-                                + node.id() + " now; request a transfer from the node that leads"));
-        if (target != null && !handler.action().targets().contains(target)) {
-            throw new IllegalArgumentException(
-                    "target '" + target + "' is not one of " + handler.action().targets());
+        return router.performHere(new ActionRequest(name, subject, target, "an operator"), confirmation);
+    }
+
+    /**
+     * Lets a server offer the actions of all nodes, and lets other nodes forward actions to this one. Without this
+     * call, the node carries out no forwarded action.
+     *
+     * @param key what an operator needs on this node, such as a token. Only nodes with the same key can forward to it
+     * @throws IllegalArgumentException if the key is empty
+     */
+    public OpsAccess allowActions(String key) {
+        if (key.isEmpty()) {
+            throw new IllegalArgumentException("the key is empty; give all nodes the same token");
         }
-        if (!subject.equals(confirmation)) {
-            throw new IllegalArgumentException(
-                    "not confirmed: the confirmation is '" + confirmation + "', not '" + subject + "'");
-        }
-        LOG.info("{}/{} an operator requests {} to {}", subject, node.id(), name, target);
-        return ApplicationFutures.of(environment, handler.run().apply(target));
+        return new OpsAccess(router, key);
     }
 
     /** Ends the thread and all calls of listeners. Closing twice has no effect. */
     @Override
     public void close() {
         events.close();
+        questions.close();
+        responders.shutdown();
         listeners.clear();
         verdict.close();
         sampler.close();
     }
 
     private List<OpsHandler> handlers() {
-        List<OpsHandler> all = new ArrayList<>();
-        for (GroupId group : node.groups()) {
-            node.log(group).ifPresent(log -> {
-                GroupStatus status = log.status();
-                if (status.role() == Role.LEADER && status.redundancy() != null) {
-                    List<String> targets = ReplicaLimits.heirs(status).stream()
-                            .map(NodeId::value)
-                            .toList();
-                    if (!targets.isEmpty()) {
-                        all.add(new OpsHandler(
-                                new OpsAction(
-                                        "transfer",
-                                        group.value(),
-                                        targets,
-                                        "transfers the leadership to another node without interrupting clients"),
-                                target -> transfer(log, target)));
-                    }
-                }
-            });
-        }
+        List<OpsHandler> all = new ArrayList<>(groups.transfers());
         elections.forEach((name, source) -> {
             if (source instanceof Pausable pausable) {
                 all.addAll(OpsPauses.of(environment, name, pausable));
@@ -363,27 +420,9 @@ public final class OpsModel implements AutoCloseable {
             all.addAll(OpsDrains.of(node));
             all.addAll(DrillActions.of(node));
         }
+        all.addAll(OpsJobs.handlers(JobBoard.of(node)));
         all.addAll(actions);
         return all;
-    }
-
-    private static CompletableFuture<String> transfer(ReplicatedLog log, @Nullable String target) {
-        CompletableFuture<TransferResult> asked = target == null ? log.handOver() : log.transferTo(NodeId.of(target));
-        return asked.thenApply(result -> {
-            if (!result.transferred()) {
-                throw new IllegalStateException("not transferred: " + result.detail());
-            }
-            if (result.outcome() == HaEvent.TransferStep.UNHEARD) {
-                throw new OutcomeUnknownException(result.to() + " was made the leader of epoch " + result.epoch()
-                        + ", but has not reported that it serves; the timeline shows when it does");
-            }
-            return String.format(
-                    Locale.ROOT,
-                    "%s leads epoch %d, the pause was %.1f ms",
-                    result.to(),
-                    result.epoch(),
-                    result.pause().toNanos() / 1e6);
-        });
     }
 
     private void accept(HaEvent event) {
@@ -445,75 +484,12 @@ public final class OpsModel implements AutoCloseable {
         long now = environment.nanoTime();
         pauses.detectPause(now);
         reportDuplicates();
-        synchronized (histories) {
-            histories.keySet().retainAll(node.groups());
-            for (GroupId group : node.groups()) {
-                node.status(group).ifPresent(status -> histories
-                        .computeIfAbsent(group, id -> new History())
-                        .sample(now, status.commitIndex(), lag(status)));
-            }
-        }
-        node.groups()
-                .forEach(group -> timeline.reachesLeader(environment.now(), group, node.isConnectedWithLeader(group)));
+        groups.sample(now);
         reportOutage();
-        verdict.tick(() -> NodeFindings.of(node, ownItems(), knownElections()));
+        verdict.tick(this::findings);
+        overview.tick();
         version.incrementAndGet();
         notifyListeners();
-    }
-
-    private OpsGroup shown(GroupId group, GroupStatus status) {
-        Redundancy redundancy = status.redundancy();
-        List<OpsGroup.Follower> followers = status.followers().stream()
-                .map(follower -> new OpsGroup.Follower(
-                        follower.id().node().value(),
-                        follower.inSync(),
-                        follower.reachable(),
-                        Math.max(0, status.lastIndex() - follower.durableIndex()),
-                        follower.standby()))
-                .toList();
-        double rate;
-        List<Double> rates;
-        List<Double> lags;
-        synchronized (histories) {
-            History history = histories.getOrDefault(group, new History());
-            rate = history.rate();
-            rates = history.rates();
-            lags = history.lags();
-        }
-        return new OpsGroup(
-                group.value(),
-                status.role(),
-                status.epoch(),
-                status.leader() == null || !node.isConnectedWithLeader(group)
-                        ? null
-                        : status.leader().value(),
-                redundancy == null ? List.of() : names(redundancy.inSync()),
-                redundancy == null ? List.of() : names(redundancy.missing()),
-                redundancy == null ? 0 : redundancy.minInSync(),
-                redundancy == null ? null : redundancy.level(),
-                status.lastIndex(),
-                status.commitIndex(),
-                status.appliedIndex(),
-                lag(status),
-                followers,
-                rate,
-                rates,
-                lags,
-                timeline.storeReachable(group),
-                status.fault(),
-                status.stalled());
-    }
-
-    private static long lag(GroupStatus status) {
-        long apply = Math.max(0, status.commitIndex() - status.appliedIndex());
-        return status.followers().stream()
-                .filter(follower -> follower.inSync())
-                .mapToLong(follower -> Math.max(0, status.lastIndex() - follower.durableIndex()))
-                .reduce(apply, Math::max);
-    }
-
-    static List<String> names(List<NodeId> nodes) {
-        return nodes.stream().map(NodeId::value).toList();
     }
 
     private static OpsElection shown(String name, LeadershipSource source) {

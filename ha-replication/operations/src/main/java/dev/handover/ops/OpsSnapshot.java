@@ -2,6 +2,7 @@ package dev.handover.ops;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param pausedMillis how long this process was suspended until a moment ago, and therefore how old the other values
  *     may be; otherwise 0
  * @param verdict the verdict on the whole cluster; null in a snapshot that was created without one
+ * @param overview the tables of the first screen by name, such as {@code jobs}, each as a list of rows. Times and
+ *     durations are in milliseconds. Later releases may add tables and fields
  */
 public record OpsSnapshot(
         Instant at,
@@ -24,7 +27,23 @@ public record OpsSnapshot(
         List<OpsItem> items,
         List<OpsAction> actions,
         long pausedMillis,
-        @Nullable OpsVerdict verdict) {
+        @Nullable OpsVerdict verdict,
+        Map<String, List<Map<String, Object>>> overview) {
+    /** Creates a snapshot without an overview. */
+    public OpsSnapshot(
+            Instant at,
+            String node,
+            long version,
+            List<OpsGroup> groups,
+            List<OpsElection> elections,
+            List<OpsEvent> timeline,
+            List<OpsItem> items,
+            List<OpsAction> actions,
+            long pausedMillis,
+            @Nullable OpsVerdict verdict) {
+        this(at, node, version, groups, elections, timeline, items, actions, pausedMillis, verdict, Map.of());
+    }
+
     /** Creates a snapshot without a verdict. */
     public OpsSnapshot(
             Instant at,
@@ -54,7 +73,12 @@ public record OpsSnapshot(
 
     /** Returns the same without actions, for a read-only page. */
     public OpsSnapshot withoutActions() {
-        return new OpsSnapshot(at, node, version, groups, elections, timeline, items, List.of(), pausedMillis, verdict);
+        return withActions(List.of());
+    }
+
+    OpsSnapshot withActions(List<OpsAction> offered) {
+        return new OpsSnapshot(
+                at, node, version, groups, elections, timeline, items, offered, pausedMillis, verdict, overview);
     }
 
     /** Returns the snapshot as JSON for the operations page. Characters that are special in HTML are escaped. */

@@ -27,7 +27,7 @@ final class OpsVoters {
                         ? "all answer"
                         : missing + " of " + status.voters().size() + (missing == 1 ? " is missing" : " are missing"),
                 figures,
-                "voters: " + String.join(", ", OpsModel.names(status.voters()))
+                "voters: " + String.join(", ", OpsGroups.names(status.voters()))
                         + (missing == 0 ? "" : "\n" + status.problem()));
     }
 }

@@ -4,10 +4,9 @@ import dev.handover.ProjectFiles;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.prometheusmetrics.PrometheusNamingConvention;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
-/** The alert rules and the dashboard. {@link PrometheusFilesTest} writes their files. */
+/** The alert rules. {@link PrometheusFilesTest} writes their file. */
 final class PrometheusFiles {
     static final Path RULES = ProjectFiles.ROOT.resolve("docs/prometheus/handover-rules.yml");
     static final Path BOARD = ProjectFiles.ROOT.resolve("docs/grafana/handover.json");
@@ -59,6 +58,7 @@ final class PrometheusFiles {
         String leads = name(HandoverMeter.SERVES);
         String redundancy = name(HandoverMeter.REDUNDANCY) + " and " + leads + " == 1";
         String cluster = " by (cluster, namespace, job, group) ";
+        String jobs = " by (cluster, namespace, job, leadership, method) ";
         String nodes = " by (cluster, namespace, job) ";
         // with an odd number of voters: above 0 if most of them are missing, and -1 if one more would be too many
         String spare = "(2 * " + name(HandoverMeter.VOTERS_MISSING) + " - " + name(HandoverMeter.VOTERS) + ")";
@@ -99,14 +99,15 @@ final class PrometheusFiles {
                 new Alert(
                         "HandoverNoLeader",
                         "A group has no leader, or a following site hears none. This includes a group whose "
-                                + "nodes have all stopped within the last day.",
+                                + "nodes have all stopped within the last day, but not a job that a release has removed.",
                         // also when no node is left to say so, and whatever another cluster with such a group does
                         "max by (group) (max" + cluster + "(last_over_time(" + leads + "[1d])) * 0 unless max" + cluster
                                 + "(" + leads + " == 1) unless max" + cluster + "(" + name(HandoverMeter.STALLED)
                                 + " == 1) unless max" + cluster + "(" + name(HandoverMeter.SITE_LEADS) + " == 0 and "
                                 + name(HandoverMeter.SITE_AGE)
                                 + " < 10)" // how preview 3 shows that the other site leads
-                                + " unless max" + cluster + "(" + name(HandoverMeter.SITE_OTHER_LEADS) + " == 1))",
+                                + " unless max" + cluster + "(" + name(HandoverMeter.SITE_OTHER_LEADS)
+                                + " == 1) unless max" + cluster + "(last_over_time(handover_job_removed[5m]) == 1))",
                         "10s",
                         "critical",
                         "nobody leads {{ $labels.group }}",
@@ -277,6 +278,24 @@ final class PrometheusFiles {
                         "{{ $labels.method }} is overdue by {{ $value | humanizeDuration }}",
                         "The job has no leader, its last run hangs, or its scheduler is busy. See "
                                 + "docs/operations/runbook.md#a-job-does-not-run"),
+                new Alert(
+                        "HandoverJobFailed",
+                        "The last run of a job has failed, timed out, or was lost or missed. A paused job is exempt.",
+                        "max" + jobs + "(handover_job_consecutive_failures) > 0 unless max" + jobs
+                                + "(handover_job_paused) == 1",
+                        "0s",
+                        "warning",
+                        "the last run of {{ $labels.method }} has failed",
+                        "The operations page and 'ha-admin job list' show the error. See "
+                                + "docs/operations/runbook.md#a-job-does-not-run"),
+                new Alert(
+                        "HandoverJobPaused",
+                        "A job is paused.",
+                        "max" + jobs + "(handover_job_paused) == 1",
+                        "1d",
+                        "warning",
+                        "{{ $labels.method }} has been paused for a day",
+                        "Resume it with 'ha-admin job resume'. See docs/operations/runbook.md#a-job-does-not-run"),
                 new Alert(
                         "HandoverOutboxLate",
                         "The oldest message of an outbox has waited for more than five minutes.",
@@ -456,44 +475,6 @@ final class PrometheusFiles {
             out.append("          remedy: ").append(quoted(alert.remedy)).append('\n');
         }
         return out.toString();
-    }
-
-    /** One panel for each meter, of a board for Grafana 9 or later. */
-    static String board() {
-        List<String> panels = new ArrayList<>();
-        for (HandoverMeter meter : HandoverMeter.values()) {
-            String name = name(meter);
-            String expression =
-                    switch (meter) {
-                        case TAKE_OVER, TRANSFER_PAUSE -> name + "_max{group=~\\\"$group\\\"}";
-                        case DROPPED_EVENTS, SESSIONS_EVICTED, BUDGET_EVENTS, SWITCH_STEPS, PARTITION_MOVES ->
-                            "increase(" + name + "[5m])";
-                        case FAILED_TRANSFERS,
-                                CONFIGURATIONS,
-                                CONFIGURATION_FAILURES,
-                                REPLICAS_DIFFER,
-                                SNAPSHOTS,
-                                LOST_CONNECTIONS -> "increase(" + name + "{group=~\\\"$group\\\"}[5m])";
-                        case COMMIT_INDEX, APPLIED_INDEX, LAST_INDEX -> "rate(" + name + "{group=~\\\"$group\\\"}[1m])";
-                        default -> name + (meter.tags().contains("group") ? "{group=~\\\"$group\\\"}" : "");
-                    };
-            String legend = String.join(
-                    " ", meter.tags().stream().map(tag -> "{{" + tag + "}}").toList());
-            int i = panels.size();
-            panels.add("    {\"id\": " + (i + 1) + ", \"type\": \"timeseries\", \"title\": \"" + meter.id()
-                    + "\", \"description\": \"" + meter.help() + "\",\n     \"gridPos\": {\"h\": 7, \"w\": 8, \"x\": "
-                    + i % 3 * 8 + ", \"y\": " + i / 3 * 7
-                    + "},\n     \"datasource\": {\"type\": \"prometheus\", \"uid\": \"$source\"},\n"
-                    + "     \"targets\": [{\"refId\": \"A\", \"expr\": \"" + expression + "\", \"legendFormat\": \""
-                    + legend + "\"}]}");
-        }
-        return "{\n  \"title\": \"Handover\",\n  \"uid\": \"handover\",\n  \"schemaVersion\": 37,\n  \"refresh\": \"10s\",\n"
-                + "  \"time\": {\"from\": \"now-30m\", \"to\": \"now\"},\n  \"tags\": [\"handover\"],\n"
-                + "  \"templating\": {\"list\": [\n"
-                + "    {\"name\": \"source\", \"type\": \"datasource\", \"query\": \"prometheus\"},\n"
-                + "    {\"name\": \"group\", \"type\": \"query\", \"datasource\": {\"type\": \"prometheus\", \"uid\": \"$source\"}, \"includeAll\": true, \"multi\": true,"
-                + " \"query\": {\"query\": \"label_values(" + name(HandoverMeter.SERVES) + ", group)\"}}\n  ]},\n"
-                + "  \"panels\": [\n" + String.join(",\n", panels) + "\n  ]\n}\n";
     }
 
     private static String quoted(String text) {

@@ -19,7 +19,7 @@ class PrometheusFilesTest {
     @Test
     void shouldBeWhatTheCatalogueMakes() throws IOException {
         Reference.checkFile(getClass(), PrometheusFiles.RULES, PrometheusFiles.rules());
-        Reference.checkFile(getClass(), PrometheusFiles.BOARD, PrometheusFiles.board());
+        Reference.checkFile(getClass(), PrometheusFiles.BOARD, Dashboard.json());
     }
 
     @Test
@@ -414,6 +414,23 @@ class PrometheusFilesTest {
                         "{severity: warning, leadership: billing, method: Billing.bill}",
                         "Billing.bill is overdue by 11m 0s")
                 + none("14m", "HandoverJobOverdue"));
+    }
+
+    @Test
+    @Tag(Tier.SYSTEM)
+    void shouldFireForAFailedJobUntilItIsPausedButNotForARemovedOne() throws Exception {
+        String job = "{leadership=\"billing\", method=\"Billing.bill\"}";
+        String labels = "{severity: warning, leadership: billing, method: Billing.bill}";
+        testRules("rule_files: [" + PrometheusFiles.RULES.toAbsolutePath().normalize() + "]\n"
+                + "evaluation_interval: 4m\ntests:\n  - interval: 4m\n    input_series:\n"
+                + series("handover_job_consecutive_failures" + job, "0 1x400")
+                + series("handover_job_paused" + job, "0 0 1x400")
+                + series(HandoverMeter.SERVES, "old", "a", "1 stale")
+                + series("handover_job_removed{group=\"old\"}", "_ 1x400")
+                + "    alert_rule_test:\n" + none("0m", "HandoverJobFailed")
+                + fires("4m", "HandoverJobFailed", labels, "the last run of Billing.bill has failed")
+                + none("8m", "HandoverJobFailed") + none("20m", "HandoverNoLeader") + none("23h", "HandoverJobPaused")
+                + fires("25h", "HandoverJobPaused", labels, "Billing.bill has been paused for a day"));
     }
 
     private static String series(HandoverMeter meter, String group, String node, String values) {

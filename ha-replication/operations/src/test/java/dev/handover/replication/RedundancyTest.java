@@ -271,6 +271,8 @@ class RedundancyTest {
                                 "budget.",
                                 "site.",
                                 "job.",
+                                "switch.live",
+                                "switch.way.back",
                                 "sessions.")
                         .noneMatch(other -> name.startsWith("handover." + other)))
                 .filter(name -> !name.startsWith("handover.endpoint.") && !name.equals("handover.leader.only"))

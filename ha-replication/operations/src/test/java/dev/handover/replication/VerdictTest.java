@@ -113,7 +113,7 @@ class VerdictTest {
                         && seen.summary().startsWith("Group orders serves"));
         assertThat(urgent(verdict).get(0).title()).isEqualTo("Replicas on one host: group orders");
         assertThat(verdict.problems())
-                .filteredOn(problem -> problem.title().equals("Failure not survived: planned hand-over"))
+                .filteredOn(problem -> problem.title().equals("Failure not tested: planned hand-over"))
                 .singleElement()
                 .matches(problem ->
                         problem.remedy().isEmpty() && problem.command().startsWith("ha-admin drill "));
@@ -175,9 +175,11 @@ class VerdictTest {
 
         cluster.database.stop();
         only("b", "critical: The configuration store does not answer");
-        assertThat(cluster.verdict("b").summary()).startsWith("Group orders is not known to serve.");
+        assertThat(cluster.verdict("b").summary()).as("the leader reports it").startsWith("Group orders serves.");
         only("a", "critical: The configuration store does not answer");
         assertThat(cluster.verdict("a").summary()).startsWith("Group orders serves.");
+        cluster.model("a").close();
+        cluster.await("b", verdict -> verdict.summary().startsWith("Group orders is not known to serve."));
     }
 
     @Test
@@ -230,6 +232,21 @@ class VerdictTest {
         cluster.await("a", verdict -> verdict.headline().equals("Healthy. Group orders serves. All 3 nodes are up."));
         cluster.kill("c");
         only("a", "warning: An instance was lost and is not replaced");
+    }
+
+    @Test
+    void shouldMissNoInstanceAfterAllHaveStoppedInOrder() {
+        cluster.voters = null;
+        cluster.disposable = true;
+        startHealthy("a", "b", "c");
+        cluster.running.values().forEach(one -> one.process()
+                .newThread("stop", one.node()::close)
+                .start());
+        cluster.simulator.sleep(Duration.ofSeconds(30));
+        cluster.kill("a", "b", "c");
+        cluster.start("d");
+        OpsVerdict verdict = cluster.await("d", seen -> seen.summary().equals("Group orders serves. 1 node is up."));
+        assertThat(verdict.problems()).noneMatch(problem -> problem.title().contains("was lost"));
     }
 
     @Test

@@ -10,7 +10,6 @@ import dev.handover.spring.internal.actuator.Boot4Health;
 import dev.handover.spring.internal.actuator.GroupsHealth;
 import dev.handover.spring.internal.actuator.GuardsRegistrar;
 import dev.handover.spring.internal.actuator.HandoverEndpoint;
-import dev.handover.spring.internal.actuator.JobItems;
 import dev.handover.spring.internal.actuator.LoadBalancerHealth;
 import dev.handover.spring.internal.actuator.OperationsRegistrar;
 import dev.handover.spring.internal.actuator.PageEvents;
@@ -18,7 +17,6 @@ import dev.handover.spring.internal.actuator.PartitionMeters;
 import dev.handover.spring.internal.actuator.TrafficHealth;
 import dev.handover.spring.internal.bluegreen.ReadinessGroup;
 import dev.handover.spring.internal.lifecycle.NodeElections;
-import dev.handover.spring.internal.methods.JobMethods;
 import dev.handover.spring.internal.observation.NodeObservations;
 import dev.handover.spring.internal.observation.ObservedMeters;
 import dev.handover.spring.internal.properties.HandoverProperties;
@@ -50,6 +48,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
 /**
@@ -65,6 +64,9 @@ import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
  * {@code abort}, {@code approve}, {@code back} and {@code keep} of a {@code BlueGreen} bean. Because it accepts only
  * JSON, it is safe to exclude it from CSRF protection with
  * {@code csrf.ignoringRequestMatchers(EndpointRequest.toAnyEndpoint())}.
+ *
+ * <p>Jobs have the actions {@code run-job}, {@code pause-job} and {@code resume-job}. An action that only another
+ * instance can carry out is forwarded, if the endpoint is unrestricted there, too.
  *
  * <p>The steps of failovers, transfers and switches are events of their spans, and counters such as
  * {@code handover.leadership.transfer.proposed}. An observation that is open when the context closes gets the outcome
@@ -129,19 +131,18 @@ public final class HandoverActuatorAutoConfiguration {
     static class Model {
         @Bean
         @ConditionalOnMissingBean
-        OpsModel handoverOpsModel(HaNode node) {
-            return OpsModel.of(node);
+        @Lazy(false)
+        OpsModel handoverOpsModel(HaNode node, Environment environment) {
+            OpsModel model = OpsModel.of(node);
+            model.application(
+                    environment.getProperty("spring.application.name", ""),
+                    environment.getProperty("spring.application.version", ""));
+            return model;
         }
 
         @Bean
         OperationsRegistrar handoverOperationsShown(OpsModel model, ListableBeanFactory beans) {
             return new OperationsRegistrar(model, beans);
-        }
-
-        @Bean
-        @Lazy(false)
-        JobItems handoverJobsShown(OpsModel model, ObjectProvider<JobMethods> methods) {
-            return new JobItems(model, methods.getIfAvailable(JobMethods::new));
         }
 
         @Bean

@@ -17,6 +17,7 @@ import dev.handover.replication.internal.store.VoterLink;
 import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.Task;
 import dev.handover.replication.internal.threads.Worker;
+import dev.handover.replication.internal.values.OpsChannel;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message;
@@ -123,6 +124,7 @@ public final class Peers implements TransportListener {
     private final NodeRuntime node;
     private final AdminRequests desk;
     private final Inspections inspections;
+    private final OpsChannel operations;
     private final VoterLink voters;
     private final HistorySearch histories;
     private final @Nullable SitePeers site;
@@ -150,6 +152,8 @@ public final class Peers implements TransportListener {
         admission = new PeerAdmission(node.environment(), node.configurationStore(), node.self(), incarnation);
         desk = new AdminRequests(node);
         inspections = new Inspections(node, node::replica);
+        operations = new OpsChannel(
+                node.environment(), node.self(), node.options().cluster(), node.transport(), node.maxMessageBytes());
         site = node.sitePeers();
         voters = new VoterLink(
                 node.configurationStore(), node.self(), node.transport(), node::replicas, peer -> node.loop()
@@ -527,6 +531,10 @@ public final class Peers implements TransportListener {
         }
     }
 
+    public OpsChannel operations() {
+        return operations;
+    }
+
     private void receivedFromOwnSite(Envelope envelope) {
         Message message = envelope.message();
         if (message instanceof Message.Registers registers) {
@@ -538,6 +546,9 @@ public final class Peers implements TransportListener {
                 refuse(envelope, forward, Status.NOT_LEADER, NO_LOG);
             }
             return; // it may belong to another cluster
+        }
+        if (operations.received(envelope)) {
+            return;
         }
         if (message instanceof Message.AdminRequest request) {
             if (Inspections.isFor(envelope, request)) {

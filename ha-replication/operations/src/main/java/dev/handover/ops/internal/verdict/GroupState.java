@@ -157,7 +157,8 @@ final class GroupState {
             return Service.REFUSES;
         }
         // Without the store, only the leader knows whether it can commit.
-        boolean isHidden = seen.silent().containsKey(leader) || (seen.lacksStore() && !leader.equals(seen.observer()));
+        boolean isHidden = seen.silent().containsKey(leader)
+                || (seen.lacksStore() && !seen.reporting().contains(leader));
         return isCutOff || isHidden ? Service.UNSURE : Service.SERVES;
     }
 

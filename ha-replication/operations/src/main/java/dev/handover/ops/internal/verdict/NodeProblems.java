@@ -236,7 +236,8 @@ final class NodeProblems {
                     state(down, List.of(), true),
                     "The configuration store does not answer",
                     Words.sentences(Words.services(down), seen.facts().storeProblem(), NO_FAILOVER),
-                    "Start it, or restore the network to it. While it can return, restart no node.",
+                    (seen.facts().adminOptions().startsWith("--database ") ? "Start the database" : "Start it")
+                            + ", or restore the network to it. While it can return, restart no node.",
                     seen.isDisposable() ? "" : Words.ifLost("its data"),
                     seen.isDisposable() ? "" : seen.recover(List.of())));
         }

@@ -5,6 +5,7 @@ import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Profile;
 import dev.handover.continuity.internal.risk.ClusterFacts;
 import dev.handover.coordination.VoterStatus;
+import dev.handover.jobs.internal.JobStatus;
 import dev.handover.ops.OpsVerdict.Problem;
 import dev.handover.ops.internal.verdict.Finding.Kind;
 import java.util.Collection;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param ended nodes that are known not to run, also if the store still announces them
  * @param silent announced nodes that do not answer a tool, each with the reason
  * @param blindSpots what the observer cannot see
+ * @param reporting nodes whose findings are current
  */
 public record Observation(
         @Nullable NodeId observer,
@@ -34,7 +36,9 @@ public record Observation(
         Set<NodeId> reached,
         Set<NodeId> ended,
         SortedMap<NodeId, String> silent,
-        List<Problem> blindSpots) {
+        List<Problem> blindSpots,
+        Set<NodeId> reporting,
+        List<JobStatus> jobs) {
 
     private static final String NOT_CONNECTED = "not connected";
 

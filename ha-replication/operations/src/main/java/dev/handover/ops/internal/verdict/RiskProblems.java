@@ -117,8 +117,8 @@ final class RiskProblems {
                 .forEach(proof -> problems.add(new Problem(
                         State.WARNING,
                         "Recovery has missed its target: " + proof.failure().title(),
-                        Words.sentences("measured: " + proof.measured()),
-                        "Find out what took so long, and repeat the drill.",
+                        proof.measured().isEmpty() ? "" : Words.sentences("measured: " + proof.measured()),
+                        "Find out what took so long or was lost. A passed drill or rehearsal ends this warning.",
                         "All measurements:",
                         seen.admin("proofs"))));
         return problems;

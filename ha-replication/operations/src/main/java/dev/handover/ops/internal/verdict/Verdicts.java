@@ -34,6 +34,7 @@ public final class Verdicts {
         NodeProblems ofNodes = new NodeProblems(seen, groups);
         List<Problem> problems = new ArrayList<>(ofNodes.all());
         problems.addAll(FindingProblems.of(seen, groups));
+        problems.addAll(JobProblems.of(seen));
         problems.addAll(RiskProblems.of(seen, groups, ofNodes::explains));
         problems.addAll(seen.blindSpots());
         List<GroupState> unsure =

@@ -1,16 +1,19 @@
 package dev.handover.spring.internal.actuator;
 
 import dev.handover.HandoverException;
+import dev.handover.ops.OpsAccess;
 import dev.handover.ops.OpsModel;
 import dev.handover.ops.OpsPage;
 import dev.handover.ops.OpsSnapshot;
 import dev.handover.spring.internal.methods.Futures;
 import dev.handover.timing.Timers;
+import java.security.Principal;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
@@ -28,7 +31,10 @@ import org.springframework.util.MimeType;
  * buttons only for authenticated users.
  */
 @WebEndpoint(id = "handover", defaultAccess = Access.READ_ONLY)
-public final class HandoverEndpoint {
+public final class HandoverEndpoint implements AutoCloseable {
+    /** The actuator has no token. An instance relies on the login at the peer that forwards an action. */
+    private static final String KEY = "actuator";
+
     private static final long ACTION_SECONDS = 30;
     private static final MimeType HTML = MimeType.valueOf("text/html;charset=utf-8");
     private static final WebEndpointResponse<String> NOT_FOUND =
@@ -39,7 +45,7 @@ public final class HandoverEndpoint {
     private static final MimeType JSON = MimeType.valueOf("application/json");
 
     private final OpsModel model;
-    private final boolean acts;
+    private final @Nullable OpsAccess access;
     private final ObjectProvider<PageEvents> events;
 
     /**
@@ -47,13 +53,14 @@ public final class HandoverEndpoint {
      */
     public HandoverEndpoint(OpsModel model, boolean acts, ObjectProvider<PageEvents> events) {
         this.model = model;
-        this.acts = acts;
+        access = acts ? model.allowActions(KEY) : null;
         this.events = events;
     }
 
     @ReadOperation(produces = "application/json")
     String status() {
-        return model.snapshot().toJson();
+        OpsSnapshot now = model.currentSnapshot().join();
+        return (access == null ? now : access.offering(now)).toJson();
     }
 
     /** Returns the page, or a part that the page requests relative to its own address. */
@@ -64,7 +71,7 @@ public final class HandoverEndpoint {
             case "page" -> new WebEndpointResponse<>(page(), WebEndpointResponse.STATUS_OK, HTML);
             case "status.json" ->
                 new WebEndpointResponse<>(
-                        offered(known, model.snapshot()).toJson(), WebEndpointResponse.STATUS_OK, JSON);
+                        offered(known, model.currentSnapshot().join()).toJson(), WebEndpointResponse.STATUS_OK, JSON);
             case "dependencies.json" ->
                 new WebEndpointResponse<>(model.dependencies().toJson(), WebEndpointResponse.STATUS_OK, JSON);
             case "dependencies.mmd" ->
@@ -84,18 +91,21 @@ public final class HandoverEndpoint {
             @Selector String action,
             String subject,
             @org.springframework.lang.Nullable String target,
-            @org.springframework.lang.Nullable String confirm) {
+            @org.springframework.lang.Nullable String confirm,
+            SecurityContext security) {
+        Principal user = security.getPrincipal();
+        String confirmation = confirm == null ? "" : confirm;
         try {
-            CompletableFuture<String> done = model.perform(action, subject, target, confirm == null ? "" : confirm);
+            CompletableFuture<String> done = access == null
+                    ? model.perform(action, subject, target, confirmation)
+                    : access.perform(
+                            action, subject, target, confirmation, user == null ? "anonymous" : user.getName());
             return new WebEndpointResponse<>(Map.of(
                     "done",
                     Timers.SHARED
                             .orTimeout(done, ACTION_SECONDS, TimeUnit.SECONDS)
                             .join()));
-        } catch (IllegalArgumentException e) {
-            return new WebEndpointResponse<>(
-                    Map.of("refused", String.valueOf(e.getMessage())), WebEndpointResponse.STATUS_BAD_REQUEST);
-        } catch (CompletionException e) {
+        } catch (IllegalArgumentException | CompletionException e) {
             return failed(Futures.unwrapped(e));
         }
     }
@@ -107,6 +117,9 @@ public final class HandoverEndpoint {
                     GATEWAY_TIMEOUT);
         }
         String reason = failure.getMessage() == null ? failure.toString() : failure.getMessage();
+        if (failure instanceof IllegalArgumentException) {
+            return new WebEndpointResponse<>(Map.of("refused", reason), WebEndpointResponse.STATUS_BAD_REQUEST);
+        }
         HandoverException.Retry retry = failure instanceof HandoverException known ? known.retry() : null;
         if (retry == HandoverException.Retry.MAY_APPLY_TWICE) {
             return new WebEndpointResponse<>(Map.of("unknown", reason), GATEWAY_TIMEOUT);
@@ -130,6 +143,13 @@ public final class HandoverEndpoint {
     }
 
     private OpsSnapshot offered(boolean known, OpsSnapshot all) {
-        return acts && known ? all : all.withoutActions();
+        return access != null && known ? access.offering(all) : all.withoutActions();
+    }
+
+    @Override
+    public void close() {
+        if (access != null) {
+            access.close();
+        }
     }
 }

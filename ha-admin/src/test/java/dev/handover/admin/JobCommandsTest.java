@@ -1,0 +1,58 @@
+package dev.handover.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.handover.Await;
+import dev.handover.Tier;
+import dev.handover.jobs.Jobs;
+import dev.handover.ops.OpsModel;
+import dev.handover.replication.HaNode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag(Tier.SLOW)
+class JobCommandsTest {
+    private final String voters = TestNodes.voters("a");
+
+    private Ran run(String command) {
+        return Ran.command("", command, new String[0], "--voters", voters);
+    }
+
+    @Test
+    void shouldControlAJobAndShowItBeforeTheGroups(@TempDir Path directory) {
+        AtomicInteger runs = new AtomicInteger();
+        try (HaNode node = TestNodes.voter("a", voters, directory).start();
+                OpsModel model = OpsModel.of(node)) {
+            model.application("shop", "1.9");
+            Jobs.recurring(node, "billing").fixedDelay(Duration.ofDays(1)).execute(run -> {
+                if (runs.incrementAndGet() == 2) {
+                    throw new IllegalStateException("the bank refuses\u001b[2J");
+                }
+            });
+            Await.until("the first run", () -> run("job list").out().contains("succeeded"));
+            assertThat(run("job run biling").err()).contains("there is no job 'biling'", "[billing]");
+            assertThat(run("job run").code()).isEqualTo(Admin.WRONG_ARGUMENTS);
+            assertThat(run("job forget billing").code()).isEqualTo(Admin.REFUSED);
+            assertThat(run("job run billing --by ada").code()).isZero();
+            Await.until("the failure", () -> run("job list").out().contains("state: failing"));
+            assertThat(run("status").out())
+                    .containsSubsequence(
+                            "warning: Job billing has failed",
+                            "version 1.9 on ",
+                            ".X] billing: failing",
+                            "the bank refuses",
+                            "Timeline",
+                            "ada: job run billing",
+                            "group: billing")
+                    .doesNotContain("\u001b");
+            assertThat(run("job pause billing --by ada").code()).isZero();
+            assertThat(run("job list --json").json().toString()).contains("pausedBy=ada");
+            assertThat(run("job resume billing").code()).isZero();
+            assertThat(run("job list").out()).doesNotContain("paused");
+        }
+    }
+}

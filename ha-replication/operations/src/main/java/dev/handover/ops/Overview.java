@@ -1,0 +1,159 @@
+package dev.handover.ops;
+
+import dev.handover.NodeId;
+import dev.handover.archive.ArchiveStatus;
+import dev.handover.continuity.Profile;
+import dev.handover.coordination.Member;
+import dev.handover.coordination.MemberAttributes;
+import dev.handover.internal.Environment;
+import dev.handover.jobs.internal.JobBoard;
+import dev.handover.jobs.internal.JobStatus;
+import dev.handover.ops.internal.overview.BackupRows;
+import dev.handover.ops.internal.overview.Changes;
+import dev.handover.ops.internal.overview.GuardRows;
+import dev.handover.ops.internal.overview.JobRows;
+import dev.handover.ops.internal.overview.ReleaseRows;
+import dev.handover.ops.internal.overview.Row;
+import dev.handover.replication.HaNode;
+import dev.handover.replication.internal.NodeColours;
+import dev.handover.replication.internal.NodeEnvironments;
+import dev.handover.replication.internal.OpsChannels;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** Collects the first screen. It asks other nodes and the store only while an operator is looking. Any thread. */
+final class Overview {
+    private static final long WANTED_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final String INSTANCES = "instances";
+
+    private final HaNode node;
+    private final Environment environment;
+    private final Instant started;
+    private final PeerReports peers;
+    private final ActionHistory actions;
+    private final GuardRows guards = new GuardRows();
+    private final List<Refresh> reads;
+    private volatile String name;
+    private volatile String version = "";
+    private volatile long wantedUntilNanos;
+
+    Overview(HaNode node, PeerReports peers, ActionHistory actions) {
+        this.node = node;
+        this.peers = peers;
+        this.actions = actions;
+        environment = NodeEnvironments.of(node);
+        started = environment.now();
+        wantedUntilNanos = environment.nanoTime();
+        name = OpsChannels.of(node).cluster();
+        reads = List.of(
+                new Refresh(environment, Duration.ofSeconds(2), peers::refresh),
+                new Refresh(environment, Duration.ofSeconds(5), actions::read),
+                new Refresh(environment, Duration.ofSeconds(5), JobBoard.of(node)::refresh));
+    }
+
+    void application(String newName, String newVersion) {
+        name = newName.isEmpty() ? name : newName;
+        version = newVersion;
+    }
+
+    GuardRows guards() {
+        return guards;
+    }
+
+    /** Called every second. */
+    void tick() {
+        guards.tick(environment.nanoTime());
+        actions.save();
+        if (environment.nanoTime() - wantedUntilNanos < 0) {
+            reads.forEach(Refresh::demand);
+        }
+    }
+
+    /** Notes that an operator is looking, and returns whether the data is current. */
+    boolean demand() {
+        wantedUntilNanos = environment.nanoTime() + WANTED_NANOS;
+        boolean isCurrent = true;
+        for (Refresh read : reads) {
+            isCurrent &= read.demand();
+        }
+        return isCurrent;
+    }
+
+    /** Returns what only this node knows. */
+    List<Row> own() {
+        List<Row> rows = new ArrayList<>();
+        rows.add(new Row(INSTANCES)
+                .with("version", version)
+                .with("started", started)
+                .with("host", profile().map(Profile::host).orElse(null)));
+        rows.addAll(guards.own());
+        rows.addAll(actions.rows());
+        return rows;
+    }
+
+    /** Returns the tables of the whole cluster. */
+    List<Row> rows(List<JobStatus> jobs) {
+        SortedMap<NodeId, List<Row>> reports = peers.current();
+        reports.put(node.id(), own());
+        Function<NodeId, String> hosts = hosts(reports);
+        List<Row> reported = reports.values().stream().flatMap(List::stream).toList();
+        List<Row> instances = node.members().stream()
+                .map(member -> instance(member, reports.getOrDefault(member.node(), List.of()))
+                        .with("host", hosts.apply(member.node())))
+                .toList();
+
+        List<Row> rows = new ArrayList<>(instances);
+        rows.add(new Row("service")
+                .with("name", name.equals("default") ? "" : name)
+                .with("host", hosts.apply(node.id())));
+        NodeColours.of(node).views().forEach(view -> rows.addAll(ReleaseRows.of(view, hosts)));
+        rows.addAll(JobRows.of(jobs, hosts));
+        rows.addAll(GuardRows.sum(reported));
+        rows.addAll(BackupRows.of(archives(), profile().map(Profile::archive).orElse("")));
+        rows.addAll(Row.select(reported, Changes.TABLE));
+        rows.addAll(Changes.of(node.continuity().knownIncidents(), hosts));
+        if (NodeColours.of(node).isEmpty()) {
+            rows.addAll(Changes.ofVersions(instances));
+        }
+        return Changes.ordered(rows);
+    }
+
+    private Optional<Profile> profile() {
+        return node.continuity().profiles().known().stream()
+                .filter(profile -> profile.node().equals(node.id()))
+                .findFirst();
+    }
+
+    /** A new instance reports its host before its profile is read. One that has ended has only a profile. */
+    private Function<NodeId, String> hosts(Map<NodeId, List<Row>> reports) {
+        Map<NodeId, String> hosts = new HashMap<>();
+        node.continuity().profiles().known().forEach(profile -> hosts.put(profile.node(), profile.host()));
+        reports.forEach(
+                (id, report) -> Row.select(report, INSTANCES).forEach(row -> hosts.putIfAbsent(id, row.text("host"))));
+        hosts.values().removeIf(String::isEmpty);
+        return id -> hosts.getOrDefault(id, id.value());
+    }
+
+    private static Row instance(Member member, List<Row> report) {
+        Row row = new Row(INSTANCES).with("node", member.node()).with("reports", !report.isEmpty());
+        Row.select(report, INSTANCES).forEach(own -> own.fields().forEach(row::with));
+        return row.has("version")
+                ? row
+                : row.with("version", member.attributes().get(MemberAttributes.VERSION));
+    }
+
+    private List<ArchiveStatus> archives() {
+        return node.groups().stream()
+                .filter(group -> !OpsSites.follows(node, group))
+                .flatMap(group -> node.archiveStatus(group).stream())
+                .toList();
+    }
+}

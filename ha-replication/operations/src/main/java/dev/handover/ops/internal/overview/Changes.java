@@ -1,0 +1,99 @@
+package dev.handover.ops.internal.overview;
+
+import dev.handover.NodeId;
+import dev.handover.continuity.Incident;
+import dev.handover.continuity.Trouble;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** The table {@code changes}: releases, failures and operators' actions of the whole cluster. */
+public final class Changes {
+    public static final String TABLE = "changes";
+
+    /** Each kind has its own limit, so that failed runs do not hide the release that caused them. */
+    private static final int MAX_PER_KIND = 20;
+
+    private Changes() {}
+
+    static Row change(Instant at, String level, String kind, String text) {
+        return new Row(TABLE)
+                .with("at", at)
+                .with("level", level)
+                .with("kind", kind)
+                .with("text", text);
+    }
+
+    /** Returns one change for each kind of trouble in each incident. Roll-backs are listed as releases. */
+    public static List<Row> of(List<Incident> incidents, Function<NodeId, String> hosts) {
+        List<Row> rows = new ArrayList<>();
+        for (Incident incident : incidents) {
+            Set<List<Object>> listed = new HashSet<>();
+            for (Trouble trouble : incident.troubles()) {
+                String subject = subject(trouble, hosts);
+                if (trouble.kind() != Trouble.Kind.ROLLED_BACK && listed.add(List.of(trouble.kind(), subject))) {
+                    rows.add(change(
+                                    trouble.from(),
+                                    trouble.to() == null ? "bad" : "warn",
+                                    trouble.kind() == Trouble.Kind.LEADER_LOST ? "failover" : "incident",
+                                    trouble.kind().title() + (subject.isEmpty() ? "" : ": " + subject))
+                            .with(
+                                    "millis",
+                                    trouble.to() == null ? null : Duration.between(trouble.from(), trouble.to())));
+                }
+            }
+        }
+        return rows;
+    }
+
+    private static String subject(Trouble trouble, Function<NodeId, String> hosts) {
+        return switch (trouble.kind()) {
+            case STORE -> "";
+            case BREAKER, BUDGET -> trouble.subject();
+            default -> trouble.about() == null ? trouble.subject() : hosts.apply(trouble.about());
+        };
+    }
+
+    /** Returns the start of each running version, which is all that shows a release without colours. */
+    public static List<Row> ofVersions(List<Row> instances) {
+        Map<String, Long> starts = new TreeMap<>();
+        instances.stream()
+                .filter(one -> one.has("version") && one.has("started"))
+                .forEach(one -> starts.merge(one.text("version"), one.number("started"), Math::min));
+        return starts.entrySet().stream()
+                .map(start -> change(
+                        Instant.ofEpochMilli(start.getValue()),
+                        "ok",
+                        "start",
+                        "the oldest running instance of version " + start.getKey() + " started"))
+                .toList();
+    }
+
+    /** Returns the rows with their changes at the end: each once, the newest first, and limited in number. */
+    public static List<Row> ordered(List<Row> rows) {
+        List<Row> all = new ArrayList<>(rows);
+        all.removeIf(row -> row.table().equals(TABLE));
+        Map<String, Integer> counts = new HashMap<>();
+        for (Row change : newestFirst(Row.select(rows, TABLE))) {
+            if (counts.merge(change.text("kind"), 1, Integer::sum) <= MAX_PER_KIND) {
+                all.add(change);
+            }
+        }
+        return all;
+    }
+
+    private static List<Row> newestFirst(List<Row> changes) {
+        return changes.stream()
+                .distinct()
+                .sorted(Comparator.comparingLong(row -> -row.number("at")))
+                .toList();
+    }
+}

@@ -1,0 +1,74 @@
+package dev.handover.ops.internal.overview;
+
+import dev.handover.NodeId;
+import dev.handover.jobs.internal.JobStatus;
+import dev.handover.jobs.internal.RunResult;
+import dev.handover.ops.internal.verdict.JobProblems;
+import dev.handover.ops.internal.verdict.Words;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+
+/** The tables {@code jobs} and {@code runs}, and the failed runs of the timeline. */
+public final class JobRows {
+    private JobRows() {}
+
+    /** Returns the jobs that need attention first. Removed jobs are left out. */
+    public static List<Row> of(List<JobStatus> jobs, Function<NodeId, String> hosts) {
+        Function<String, String> host = name -> Words.node(name).map(hosts).orElse(name);
+        List<Row> rows = new ArrayList<>();
+        jobs.stream()
+                .filter(job -> !job.removed())
+                .sorted(Comparator.comparing(JobProblems::level).reversed())
+                .forEach(job -> {
+                    rows.add(job(job).with("host", job.leader() == null ? null : host.apply(job.leader())));
+                    job.runs().forEach(run -> rows.add(run(job, run).with("host", host.apply(run.instance()))));
+                    failures(job, host, rows);
+                });
+        return rows;
+    }
+
+    private static Row job(JobStatus job) {
+        Row row = new Row("jobs")
+                .with("id", job.id())
+                .with("name", job.name())
+                .with("schedule", job.schedule())
+                .with("level", JobProblems.level(job))
+                .with("state", JobProblems.state(job))
+                .with("next", job.paused() == null ? job.nextDue() : null);
+        if (job.paused() != null) {
+            row.with("pausedBy", job.paused().user())
+                    .with("pausedAt", job.paused().time());
+        }
+        JobProblems.lastFailure(job)
+                .ifPresent(run -> row.with("error", JobProblems.error(run)).with("errorAt", run.start()));
+        return row;
+    }
+
+    private static Row run(JobStatus job, RunResult run) {
+        return new Row("runs")
+                .with("job", job.id())
+                .with("at", run.start())
+                .with("outcome", run.outcome())
+                .with("failed", run.outcome().isFailure())
+                .with("millis", run.duration())
+                .with("version", run.version())
+                .with("error", run.error());
+    }
+
+    /** Adds the newest of each series of failed runs. */
+    private static void failures(JobStatus job, Function<String, String> host, List<Row> rows) {
+        boolean inSeries = false;
+        for (RunResult run : job.runs()) {
+            if (run.outcome().isFailure() && !inSeries) {
+                rows.add(Changes.change(
+                        run.start(),
+                        "bad",
+                        "job",
+                        job.name() + " failed on " + host.apply(run.instance()) + ": " + JobProblems.error(run)));
+            }
+            inSeries = run.outcome().isFailure();
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package dev.handover.ops.internal.verdict;
+
+import dev.handover.continuity.Profile;
+import dev.handover.jobs.internal.JobStatus;
+import dev.handover.jobs.internal.RunResult;
+import dev.handover.ops.OpsLevel;
+import dev.handover.ops.OpsVerdict.Problem;
+import dev.handover.ops.OpsVerdict.State;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Judges jobs by their records, which all nodes and tools share. */
+public final class JobProblems {
+    /** The alert {@code HandoverJobOverdue} has the same limit. */
+    private static final Duration OVERDUE = Duration.ofMinutes(10);
+
+    /** Number of failures in a row from which a job is critical. */
+    private static final int KEEPS_FAILING = 3;
+
+    private JobProblems() {}
+
+    public static OpsLevel level(JobStatus job) {
+        if (job.paused() == null && job.consecutiveFailures() >= KEEPS_FAILING) {
+            return OpsLevel.BAD;
+        }
+        return job.paused() != null || job.consecutiveFailures() > 0 || isOverdue(job) ? OpsLevel.WARN : OpsLevel.OK;
+    }
+
+    /** Returns the state in a word or two. */
+    public static String state(JobStatus job) {
+        if (job.requested() != null) {
+            return "run requested";
+        } else if (job.paused() != null) {
+            return "paused";
+        } else if (isOverdue(job)) {
+            return "overdue";
+        } else if (job.consecutiveFailures() > 0) {
+            return "failing";
+        }
+        return job.running() ? "running" : "waiting";
+    }
+
+    public static boolean isOverdue(JobStatus job) {
+        return job.overdue().compareTo(OVERDUE) > 0;
+    }
+
+    public static Optional<RunResult> lastFailure(JobStatus job) {
+        return job.runs().stream().filter(run -> run.outcome().isFailure()).findFirst();
+    }
+
+    /** Returns the first line of the error, or else the outcome. */
+    public static String error(RunResult run) {
+        return run.error().isEmpty()
+                ? run.outcome().name().toLowerCase(Locale.ROOT).replace('_', ' ')
+                : run.error();
+    }
+
+    /** Jobs in the same condition are one problem, which has the details of the first. */
+    static List<Problem> of(Observation seen) {
+        Map<List<Object>, List<JobStatus>> alike = seen.jobs().stream()
+                .filter(job -> !job.removed() && level(job) != OpsLevel.OK)
+                .collect(Collectors.groupingBy(
+                        job -> List.of(level(job), job.paused() != null, isOverdue(job)),
+                        LinkedHashMap::new,
+                        Collectors.toList()));
+        return alike.values().stream()
+                .map(jobs -> problem(
+                        seen, jobs.get(0), jobs.stream().map(JobStatus::name).toList()))
+                .toList();
+    }
+
+    private static Problem problem(Observation seen, JobStatus job, List<String> names) {
+        State state = level(job) == OpsLevel.BAD ? State.CRITICAL : State.WARNING;
+        String first = names.size() == 1 ? "" : job.name() + ": ";
+        String id = job.id().matches("[\\w./-]+") ? job.id() : "'" + job.id().replace("'", "'\\''") + "'";
+        if (job.paused() != null) {
+            return new Problem(
+                    state,
+                    Words.subject("job", names, "is", "are") + " paused",
+                    first + "It was paused by " + job.paused().user() + ".",
+                    "Resume it when it may run again.",
+                    "",
+                    seen.admin("job resume " + id));
+        } else if (isOverdue(job)) {
+            return new Problem(
+                    state,
+                    Words.subject("job", names, "is", "are") + " overdue",
+                    "A run has been due for more than ten minutes.",
+                    job.running()
+                            ? "Its last run has not ended. Restart that instance, and give the job a time limit."
+                            : "Start an instance that has the job, and read its log.",
+                    "Only if a release has removed the job:",
+                    seen.admin("job forget " + id));
+        }
+        RunResult run = lastFailure(job).orElse(null);
+        return new Problem(
+                state,
+                state == State.WARNING
+                        ? Words.subject("job", names, "has", "have") + " failed"
+                        : Words.subject("job", names, "keeps", "keep") + " failing",
+                run == null ? "" : first + error(run) + where(seen, run),
+                remedy(job, run == null ? "" : run.version()),
+                "Then run it again:",
+                seen.admin("job run " + id));
+    }
+
+    private static String remedy(JobStatus job, String failingVersion) {
+        return job.runs().stream()
+                        .filter(run -> run.outcome() == RunResult.Outcome.SUCCEEDED)
+                        .findFirst()
+                        .map(success -> success.version().equals(failingVersion)
+                                ? "It has succeeded in this version, so check its data and the services that it calls."
+                                : "It last succeeded in version " + success.version()
+                                        + ". Go back to that, or fix the cause.")
+                        .orElse("Fix the cause, or go back if a release brought it.")
+                + " The instance's log has the details.";
+    }
+
+    private static String where(Observation seen, RunResult run) {
+        String host = Words.node(run.instance())
+                .map(seen.facts().profiles()::get)
+                .map(Profile::host)
+                .orElse(run.instance());
+        return " (on " + host + (run.version().isEmpty() ? "" : ", version " + run.version()) + ")";
+    }
+}

@@ -1,0 +1,79 @@
+package dev.handover.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.handover.jobs.Jobs;
+import dev.handover.ops.OpsAccess;
+import dev.handover.ops.OpsVerdict;
+import dev.handover.ops.OpsVerdict.State;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Jobs in the verdict and on the page, as an instance without the job sees them. */
+class JobsShownTest {
+    private final WatchedCluster cluster = new WatchedCluster();
+    private volatile boolean fails;
+
+    @BeforeEach
+    void start() {
+        cluster.voters = null;
+        cluster.disposable = true;
+        cluster.start("a", "b", "c", "d");
+        for (String name : List.of("a", "b")) {
+            Jobs.recurring(cluster.running.get(name).node(), "billing")
+                    .fixedDelay(Duration.ofDays(1))
+                    .execute(run -> {
+                        if (fails) {
+                            throw new IllegalStateException("the bank refuses\nsecond line");
+                        }
+                    });
+        }
+        cluster.simulator.sleep(Duration.ofSeconds(30));
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private OpsVerdict after(String action) {
+        try (OpsAccess access = cluster.model("c").allowActions("key")) {
+            access.perform(action, "billing", null, "billing", "ada").join();
+        }
+        cluster.simulator.sleep(Duration.ofSeconds(15));
+        return cluster.model("d").currentSnapshot().join().verdict();
+    }
+
+    @Test
+    void shouldFollowFailuresPausesAndSuccess() {
+        fails = true;
+        OpsVerdict once = after("run-job");
+        assertThat(once.state()).isEqualTo(State.WARNING);
+        assertThat(once.problems().get(0).detail())
+                .contains("the bank refuses (on vm-")
+                .doesNotContain("second");
+        after("run-job");
+        assertThat(after("run-job").state()).isEqualTo(State.CRITICAL);
+        assertThat(cluster.model("a").health().ready(null).join().ok()).isTrue();
+        assertThat(cluster.model("a").health().live().join().ok()).isTrue();
+        assertThat(after("pause-job").problems().get(0).detail()).isEqualTo("It was paused by ada.");
+        fails = false;
+        after("resume-job");
+        assertThat(after("run-job").state()).isEqualTo(State.HEALTHY);
+        assertThat(cluster.model("d").snapshot().overview().get("runs"))
+                .extracting(run -> run.get("outcome"))
+                .containsExactly("succeeded", "failed", "failed", "failed", "succeeded");
+    }
+
+    @Test
+    void shouldNotMissAJobThatAReleaseHasRemoved() {
+        cluster.start("e");
+        cluster.simulator.sleep(Duration.ofSeconds(10));
+        List.of("a", "b").forEach(name -> cluster.running.get(name).node().close());
+        cluster.await("c", verdict -> verdict.headline().equals("Healthy. Group orders serves. All 3 nodes are up."));
+        assertThat(cluster.model("c").snapshot().overview()).doesNotContainKey("jobs");
+    }
+}
