@@ -25,6 +25,7 @@
     <module>faults</module>
     <module>compatibility</module>
     <module>archive</module>
+    <module>operations</module>
     <module>sessions</module>
     <module>brokers</module>
     <module>starter</module>
