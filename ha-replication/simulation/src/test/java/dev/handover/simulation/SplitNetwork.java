@@ -24,6 +24,10 @@ final class SplitNetwork implements Procedure {
 
     @Override
     public void run(World world) {
+        if (world.store == Store.DISPOSABLE && world.random.nextBoolean()) { // the leader keeps a partner
+            world.platform.add(5 - world.machines().size());
+            world.awaitInSync();
+        }
         Outages.prepareLogs(world);
         world.sleep(Outages.ARCHIVE_RECOVERY_MILLIS);
         world.awaitInSync();
@@ -44,7 +48,7 @@ final class SplitNetwork implements Procedure {
                     repairs.add(world.network.cutOneWay(other.host, one.host));
                 }
             }
-            boolean isLocked = isDisposable && world.random.nextInt(4) == 0;
+            boolean isLocked = isDisposable && world.random.nextInt(3) == 0;
             if (isLocked) {
                 lockTable(world, smaller);
             }
