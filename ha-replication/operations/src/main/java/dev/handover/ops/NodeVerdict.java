@@ -1,5 +1,6 @@
 package dev.handover.ops;
 
+import dev.handover.replication.internal.NodeColours;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -206,7 +207,8 @@ final class NodeVerdict implements AutoCloseable {
         ClusterFacts.Stored stored = read == null ? ClusterFacts.Stored.NONE : read.stored();
         Map<GroupId, Configuration> configurations = new TreeMap<>(stored.configurations());
         JobBoard.of(node).removedGroups().forEach(group -> configurations.remove(GroupId.of(group)));
-        for (GroupId group : node.groups()) {
+        List<NodeId> connected = NodeColours.connected(node); // a group at rest does not update its followers
+for (GroupId group : node.groups()) {
             GroupStatus status = node.status(group).orElse(null);
             Configuration known = status == null ? null : status.configuration();
             if (status == null || known == null) {
@@ -214,7 +216,7 @@ final class NodeVerdict implements AutoCloseable {
             }
             configurations.merge(group, known, (old, own) -> status.fault() == null ? own : old);
             status.followers().stream()
-                    .filter(follower -> follower.reachable())
+                    .filter(follower -> follower.reachable() && connected.contains(follower.id().node()))
                     .forEach(follower -> reached.add(follower.id().node()));
             if (status.leader() != null && !known.followsOtherSite() && node.isConnectedWithLeader(group)) {
                 reached.add(status.leader());

@@ -235,6 +235,19 @@ class VerdictTest {
     }
 
     @Test
+    void shouldNotCountAnInstanceThatHasStopped() {
+        cluster.voters = null;
+        cluster.disposable = true;
+        startHealthy("a", "b", "c");
+        cluster.running.get("a").node().close();
+
+        cluster.simulator.sleep(Duration.ofSeconds(5));
+        for (String name : List.of("b", "c")) {
+            assertThat(cluster.verdict(name).summary()).endsWith("Both nodes are up.");
+        }
+    }
+
+    @Test
     void shouldMissNoInstanceAfterAllHaveStoppedInOrder() {
         cluster.voters = null;
         cluster.disposable = true;
