@@ -1,6 +1,5 @@
 package dev.handover.ops;
 
-import dev.handover.replication.internal.NodeColours;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -26,6 +25,7 @@ import dev.handover.ops.internal.verdict.Words;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.StoreStatus;
+import dev.handover.replication.internal.NodeColours;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -208,7 +208,7 @@ final class NodeVerdict implements AutoCloseable {
         Map<GroupId, Configuration> configurations = new TreeMap<>(stored.configurations());
         JobBoard.of(node).removedGroups().forEach(group -> configurations.remove(GroupId.of(group)));
         List<NodeId> connected = NodeColours.connected(node); // a group at rest does not update its followers
-for (GroupId group : node.groups()) {
+        for (GroupId group : node.groups()) {
             GroupStatus status = node.status(group).orElse(null);
             Configuration known = status == null ? null : status.configuration();
             if (status == null || known == null) {
@@ -216,7 +216,8 @@ for (GroupId group : node.groups()) {
             }
             configurations.merge(group, known, (old, own) -> status.fault() == null ? own : old);
             status.followers().stream()
-                    .filter(follower -> follower.reachable() && connected.contains(follower.id().node()))
+                    .filter(follower -> follower.reachable()
+                            && connected.contains(follower.id().node()))
                     .forEach(follower -> reached.add(follower.id().node()));
             if (status.leader() != null && !known.followsOtherSite() && node.isConnectedWithLeader(group)) {
                 reached.add(status.leader());
