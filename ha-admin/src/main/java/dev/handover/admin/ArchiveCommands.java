@@ -10,6 +10,7 @@ import dev.handover.archive.RestoreHistory;
 import dev.handover.archive.RestorePlan;
 import dev.handover.archive.RestoreRefusedException;
 import dev.handover.archive.RestoreResult;
+import dev.handover.archive.internal.database.ReplacedStates;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.StoreDescription;
 import java.io.BufferedReader;
@@ -47,7 +48,7 @@ final class ArchiveCommands {
 
     ExitCode list() throws IOException {
         try (ArchiveStore store = Archives.open(arguments);
-                ConfigurationStore live = liveStore()) {
+                ConfigurationStore live = store instanceof ReplacedStates ? null : liveStore()) {
             List<CommandResult> answers = new ArrayList<>();
             boolean unsure = false;
             for (GroupId group : groups(store)) {
@@ -60,7 +61,7 @@ final class ArchiveCommands {
                     output.say("Nothing of the present history of group " + group
                             + " is archived there: 'archive restore' needs --lineage.");
                 }
-                unsure |= live == null && histories.size() > 1;
+                unsure |= live == null && histories.size() > 1 && !(store instanceof ReplacedStates);
             }
             output.print("histories", answers);
             if (answers.isEmpty()) {

@@ -32,8 +32,8 @@ import javax.sql.DataSource;
 final class Database {
     static final String OPTION = "--database";
     static final String DRIVER = "--driver";
-    static final String USERNAME = "HANDOVER_DATABASE_USERNAME";
-    static final String PASSWORD = "HANDOVER_DATABASE_PASSWORD";
+    static final String USERNAME = "HA_ADMIN_DATABASE_USERNAME";
+    static final String PASSWORD = "HA_ADMIN_DATABASE_PASSWORD";
 
     private static final String STORE_TABLE = "handover_store";
     private static final String ARCHIVE_TABLE = "handover_archive";
@@ -263,7 +263,8 @@ final class Database {
         } catch (SQLException e) {
             throw new IOException(
                     "no connection to the database: " + SqlErrors.text(e) + ". Check " + OPTION
-                            + ", and the environment variables " + USERNAME + " and " + PASSWORD,
+                            + ", and the environment variables " + USERNAME + " and " + PASSWORD
+                            + ". If the database is lost, create an empty one for 'recover'",
                     e);
         }
     }

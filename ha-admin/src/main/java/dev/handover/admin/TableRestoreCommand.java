@@ -56,7 +56,8 @@ final class TableRestoreCommand {
         try (DatabaseStore store = database.store(true);
                 ArchiveStore table = database.archiveToWrite()) {
             TableRestore restore = new TableRestore(store, table, wanted, output::say);
-            List<TableRestore.Step> steps = restore.plan(only, onlyLost);
+            boolean changes = !arguments.has("--dry-run");
+            List<TableRestore.Step> steps = changes ? restore.plan(only, onlyLost) : restore.preview(only, onlyLost);
             if (steps.isEmpty()) {
                 throw new RefusedException(
                         onlyLost
@@ -64,7 +65,10 @@ final class TableRestoreCommand {
                                 : "no group has a state to restore; check --store and --at. Nothing was changed");
             }
             announce(steps);
-            boolean changes = !arguments.has("--dry-run");
+            if (archive instanceof ReplacedStates) {
+                output.say("All writes since the restore are discarded. The figures do not count them.");
+            }
+
             if (changes) {
                 confirm(only);
                 restore.carryOut(steps, SharedCleanup::new, group -> new ArchiveProgress(group + ": restored", output));
@@ -120,8 +124,8 @@ final class TableRestoreCommand {
     private void announce(List<TableRestore.Step> steps) {
         for (TableRestore.Step step : steps) {
             RestorePlan plan = step.plan();
-            output.say("Group " + plan.group() + ", from history " + plan.lineage() + ": " + plan.loss() + ". "
-                    + plan.firstEpoch().explanation());
+            output.say("Group " + plan.group() + ", from history " + plan.lineage() + ": " + plan.loss() + ".");
+            output.say("  " + plan.firstEpoch().explanation());
         }
         output.say("These states are written into the database, for disposable instances. In shared state, all HTTP"
                 + " sessions, cache entries and held locks are removed. Counters go back, and outboxes send again what"
@@ -149,7 +153,8 @@ final class TableRestoreCommand {
     }
 
     private static String done(List<TableRestore.Step> steps, String keptIn) {
-        return "Done. Start the instances. With an archive of their own, they need handover.archive.beside-table=true."
+        return "Done. Start the instances. If their archive still replaces the table, first set"
+                + " handover.archive.beside-table=true."
                 + (steps.stream().allMatch(TableRestore.Step::startsAtOnce)
                         ? ""
                         : " They first wait for the store lease and a margin, because no orderly stop is recorded.")

@@ -119,6 +119,9 @@ class DisasterTableTest {
         running.counter("bills").add(1);
         awaitArchive();
         assertThat(type(EARLIER, "yes", Admin.REFUSED)).contains("still run");
+        Ran preview = Ran.command(
+                "", "archive", "restore", "--store", backup, "--dry-run", "--database", url, "--cluster", "orders");
+        assertThat(preview.code()).as(preview.err()).isEqualTo(Admin.OK);
         stop();
 
         assertThat(type(EARLIER, "no", Admin.REFUSED)).contains("is lost: at least");
@@ -136,6 +139,14 @@ class DisasterTableTest {
 
         type(UNDO, "shared", Admin.OK);
         assertThat(start().counter("bills").get()).isEqualTo(6);
+
+        awaitArchive();
+        stop();
+        assertThat(Ran.command("", "archive", "list", "--store", "replaced", "--database", url, "--cluster", "orders")
+                        .out())
+                .contains("restoredByDefault: true");
+        useNewDatabase();
+        type(LOST, "yes", Admin.OK); // the undone history is no rival
     }
 
     @Test
@@ -151,14 +162,15 @@ class DisasterTableTest {
         assertThat(refused.status().fault()).contains("'ha-admin recover --database", "--archive " + backup + "'");
         stop();
 
-        type(LOST, "yes", Admin.OK);
+        String answer = type(LOST, "yes", Admin.OK);
         assertThat(type(LOST, "yes", Admin.REFUSED)).contains("no recovery is needed");
         List<HaEvent> events = new CopyOnWriteArrayList<>();
         startNode().events().subscribe(events::add);
         SharedState recovered = SharedState.join(node);
         Await.until("the restore is named as the cause", () -> events.stream()
                 .anyMatch(event -> event instanceof HaEvent.HistoryRestarted restart
-                        && restart.cause().contains("ha-admin has restored")));
+                        && restart.cause().contains("ha-admin has restored")
+                        && answer.contains("time: " + restart.restoredTo())));
         assertThat(recovered.map("prices").get("tea")).isEqualTo("3");
         assertThat(recovered.lock("bills", Await.LIMIT).token()).isGreaterThan(token);
     }

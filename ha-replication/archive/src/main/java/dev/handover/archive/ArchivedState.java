@@ -15,10 +15,13 @@ import dev.handover.replication.storage.SnapshotInfo;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -106,6 +109,13 @@ public final class ArchivedState {
         }
         ArchivedState earlier = newest(archive, group, inherited.lineage(), inherited.index());
         return earlier != null && (own == null || earlier.index() > own.index()) ? earlier : own;
+    }
+
+    /** Returns the time of the data in the reason of a restored group's first configuration; null for other reasons. */
+    public static @Nullable Instant restoredTime(String reason) {
+        Matcher loss =
+                Pattern.compile(RESTORED + "; .* of ([-0-9T:.]+Z) is lost").matcher(reason);
+        return loss.lookingAt() ? Instant.parse(loss.group(1)) : null;
     }
 
     /** Gives an empty target the state of a plan, and reports the progress about twice a second. */

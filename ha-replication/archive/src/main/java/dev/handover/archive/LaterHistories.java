@@ -80,9 +80,27 @@ final class LaterHistories {
                 return Long.MAX_VALUE;
             }
             LogEntry own = entry(chosen, common + 1);
-            return own == null ? 0 : own.timestamp();
+            return own == null ? 0 : resumedMillis(own, other);
         } catch (DamagedObjectException | RestoreFailedException | NoSuchFileException e) {
             return 0; // an operator has to choose the history
+        }
+    }
+
+    /**
+     * Returns when the chosen history was taken up again, if a restore has made the other one from it and was undone.
+     * Otherwise returns the time of its first own entry.
+     */
+    private long resumedMillis(LogEntry own, ArchiveHistory other) throws IOException {
+        LogEntry fork = entry(other, own.index());
+        if (fork == null || fork.epoch() <= own.epoch()) {
+            return own.timestamp();
+        }
+        try (RestoreEntries ours = new RestoreEntries(objects, chosen, own.index(), chosen.coveredTo(own.index()))) {
+            LogEntry next = ours.next();
+            while (next != null && next.timestamp() < fork.timestamp()) {
+                next = ours.next();
+            }
+            return next != null && next.epoch() > other.epoch() ? next.timestamp() : own.timestamp();
         }
     }
 

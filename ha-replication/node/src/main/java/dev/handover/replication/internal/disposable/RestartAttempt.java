@@ -353,7 +353,7 @@ final class RestartAttempt {
         long highest = notice != null && notice.isRollback()
                 ? Math.max(notice.lostEpoch(), known.epoch()) + LOST_EPOCHS
                 : Math.max(lostEpoch, known.epoch());
-        Instant restoredTo = isComplete || !hasState() ? null : timeOf(committed);
+        Instant restoredTo = isComplete || !hasState() ? null : timeOfData(known, committed);
         // The floor keeps tokens growing if the database was restored while no instance ran.
         long epoch = Math.max(highest + 1, FirstEpoch.floor(environment.now())); // D4: a higher epoch
         UUID nonce = environment.randomUuid();
@@ -443,6 +443,12 @@ final class RestartAttempt {
                 replica.publish(event(configuration, pending));
             }
         }
+    }
+
+    /** The last entries of a restored history are the tool's own, and later than its data. */
+    private Instant timeOfData(Configuration known, long index) throws IOException {
+        Instant restored = ArchivedState.restoredTime(known.reason());
+        return restored != null ? restored : timeOf(index);
     }
 
     /** Returns the log time of a committed entry. */

@@ -82,6 +82,15 @@ public final class TableRestore {
      * @param onlyLost whether to leave the groups of which the database has all that the archive has
      */
     public List<Step> plan(@Nullable GroupId only, boolean onlyLost) throws IOException {
+        return plan(only, onlyLost, false);
+    }
+
+    /** Does the same while instances may run. The steps are only to be shown. */
+    public List<Step> preview(@Nullable GroupId only, boolean onlyLost) throws IOException {
+        return plan(only, onlyLost, true);
+    }
+
+    private List<Step> plan(@Nullable GroupId only, boolean onlyLost, boolean isPreview) throws IOException {
         Set<GroupId> groups = new TreeSet<>(
                 only == null ? RestoreHistory.groups(wanted.archive().store()) : List.of(only));
         if (groups.isEmpty()) {
@@ -90,7 +99,9 @@ public final class TableRestore {
         } else if (only == null) {
             groups.addAll(answer(store.groups()));
         }
-        checkNothingRuns(groups);
+        if (!isPreview) {
+            checkNothingRuns(groups);
+        }
         List<Step> steps = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         Set<UUID> unknown = new TreeSet<>(wanted.lineages());
@@ -156,7 +167,7 @@ public final class TableRestore {
                 && !first.isEmpty()
                 && first.get(0).from() == 0
                 && first.get(0).fromTime().isAfter(time);
-        return beganLater ? "it began after that time. 'group forget' empties it" : "";
+        return beganLater ? "it began after that time, at " + first.get(0).fromTime() : "";
     }
 
     private void checkNothingRuns(Collection<GroupId> groups) throws IOException {

@@ -191,7 +191,7 @@ final class NewGroupCheck {
     private String refusal(String archived) {
         String option = store.description().option();
         return "The configuration store has no group " + replica.group() + ", but the archive has its history: "
-                + archived + ". An empty group does not take its place by itself. To restore it, "
+                + archived + ". A restart does not help, and the group does not begin empty. To restore it, "
                 + RecoverAdvice.of(replica) + nodesOption()
                 + ". To start empty without these data, run 'ha-admin group forget " + replica.group()
                 + " " + option + "', and start the nodes again. If another cluster archives there, give this one an"
