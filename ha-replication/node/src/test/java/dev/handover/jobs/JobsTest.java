@@ -13,6 +13,7 @@ import dev.handover.jobs.internal.JobStatus;
 import dev.handover.jobs.internal.RunResult;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.StateMachine;
+import dev.handover.replication.internal.NodeColours;
 import dev.handover.testkit.InMemoryCluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -132,6 +133,23 @@ class JobsTest {
         cluster.sleep(ofSeconds(40));
 
         assertThat(runs).containsOnly(live);
+    }
+
+    @Test
+    void shouldNotBeOverdueWhileOnlyAnIdleColourHasIt() throws InterruptedException {
+        start(ofSeconds(10));
+        HaNode blue = cluster.node(cluster.nodes().first());
+        Jobs.recurring(blue, "export").fixedDelay(ofSeconds(5)).execute(run -> runs.add("blue"));
+        cluster.await("a run", () -> !runs.isEmpty());
+        NodeColours.of(blue).add("shop", List.of(), true).publish("green is live", "");
+        cluster.sleep(ofSeconds(30));
+
+        assertThat(runs).hasSize(1);
+        for (String node : cluster.nodes()) {
+            assertThat(JobBoard.of(cluster.node(node)).refresh().join())
+                    .extracting(JobStatus::overdue)
+                    .containsExactly(Duration.ZERO);
+        }
     }
 
     @Test

@@ -117,6 +117,21 @@ class FailingJobsTest extends JobScenario {
         assertThat(bill.runs).singleElement().asString().startsWith("i2 360");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldRunOrReportAJobThatOnlyAFollowerHas(boolean hasBoth) {
+        cluster.lead(start());
+        if (!hasBoth) {
+            cluster.methods.clear();
+        }
+        Scripted export = new Scripted("export");
+        var second = start();
+        at(3700);
+        assertThat(bill.runs).hasSize(1);
+        assertThat(export.runs).hasSize(hasBoth ? 1 : 0);
+        assertThat(second.status(export).overdue().toSeconds()).isEqualTo(hasBoth ? 0 : 100);
+    }
+
     @Test
     void shouldShowATimeOutAtOnceAndBeginNothingBesideARunThatIgnoresIt() {
         bill.schedule = EACH_SECOND;

@@ -260,6 +260,11 @@ final class JobCluster implements AutoCloseable {
             return members().stream().filter(other -> !other.equals(name)).toList();
         }
 
+        @Override
+        public int rank(LeadershipSource source, String instance) {
+            return 0;
+        }
+
         /** Waits for nothing, like an election without a patience. */
         @Override
         public CompletableFuture<?> transfer(LeadershipSource source, String successor) {

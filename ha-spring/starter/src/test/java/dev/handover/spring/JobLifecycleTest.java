@@ -7,12 +7,16 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Tier;
+import dev.handover.jobs.internal.JobBoard;
+import dev.handover.jobs.internal.RunResult;
 import dev.handover.leadership.Leadership;
+import dev.handover.metrics.HandoverMetrics;
 import dev.handover.ops.OpsModel;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.InMemoryNetwork;
 import dev.handover.replication.transport.Transport;
 import dev.handover.spring.internal.methods.LeadershipSources;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToDoubleFunction;
 import javax.sql.DataSource;
@@ -55,6 +60,7 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import reactor.core.publisher.Mono;
 
 /** Jobs while instances start and stop. */
 @Timeout(120)
@@ -317,6 +323,97 @@ class JobLifecycleTest {
         public Object book(String entry, Callable<?> rest) throws Exception {
             new JdbcTemplate(source).update("INSERT INTO ledger VALUES (?)", entry);
             return rest.call();
+        }
+    }
+
+    static class Limited {
+        @Autowired
+        DataSource source;
+
+        @Transactional
+        @LeaderOnly(value = "limited", timeLimit = "${limit}")
+        @Scheduled(cron = "@yearly")
+        public void book(Leadership.Leading leading) {
+            new JdbcTemplate(source).update("INSERT INTO ledger VALUES ('half')");
+            while (leading.isValid()) {
+                LockSupport.parkNanos(1_000_000);
+            }
+        }
+
+        @LeaderOnly(value = "limited", timeLimit = "${limit}")
+        @Scheduled(fixedDelay = 7, timeUnit = TimeUnit.DAYS)
+        public Mono<Void> fetch() {
+            return Mono.never();
+        }
+    }
+
+    @Test
+    void shouldFailAndRollBackARunAtItsTimeLimitAndStayReady() {
+        var context =
+                start("a", "--limit=300ms", Scheduling.class, Database.class, Limited.class, SimpleMeterRegistry.class);
+        JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
+        jdbc.execute("CREATE TABLE ledger (entry VARCHAR)");
+        JobBoard board = JobBoard.of(context.getBean(HaNode.class));
+
+        Await.despiteExceptions(
+                "the job is listed", () -> board.runNow("Limited.book", "ann").join() == null);
+
+        Await.until(() -> "both have failed: " + board.jobs(), () -> board.jobs().stream()
+                .allMatch(job -> job.consecutiveFailures() == 1 && !job.running()));
+        assertThat(board.jobs())
+                .extracting(job -> job.runs().get(0).outcome())
+                .containsOnly(RunResult.Outcome.TIMED_OUT);
+        assertThat(jdbc.queryForList("SELECT entry FROM ledger")).isEmpty();
+        assertThat(context.getBean(MeterRegistry.class)
+                        .get("handover.job.consecutive.failures")
+                        .gauges())
+                .extracting(Gauge::value)
+                .containsExactly(1.0, 1.0);
+        awaitReady("a");
+    }
+
+    @Test
+    void shouldRefuseATimeLimitThatItCannotRead() {
+        assertThat(catchThrowable(() -> start("a", "--limit=soon", Scheduling.class, Database.class, Limited.class)))
+                .hasStackTraceContaining("has a timeLimit, and 'soon'");
+    }
+
+    @Test
+    void shouldMeasureThePauseAndTheRemovalOfAJobOnAnInstanceWithoutIt() throws Exception {
+        start("a", "", Export.class);
+        var worker = start("b", "--spring.application.version=7", Scheduling.class, Weekly.class);
+        Await.until(
+                "the job is listed",
+                () -> !JobBoard.of(instances.bean("a", HaNode.class)).jobs().isEmpty());
+        HaNode successor = start("c", "", Export.class).getBean(HaNode.class);
+        MeterRegistry registry = new SimpleMeterRegistry();
+        try (HandoverMetrics metrics = new HandoverMetrics(successor)) {
+            metrics.bindTo(registry);
+            Await.despiteExceptions("its run is shown", () -> JobBoard.of(successor)
+                    .refresh()
+                    .join()
+                    .get(0)
+                    .runs()
+                    .get(0)
+                    .version()
+                    .equals("7"));
+            Await.get(JobBoard.of(successor).pause("weekly", "ann"));
+            Await.despiteExceptions(
+                    "the pause",
+                    () -> registry.get("handover.job.paused").gauge().value() == 1);
+            Await.until(
+                    "the worker knows its successor",
+                    () -> worker.getBean(HaNode.class).members().size() == 3);
+
+            instances.stop("b");
+
+            Await.until(
+                    "only the removal is measured",
+                    () -> registry.find("handover.job.removed")
+                                            .tag("group", "weekly")
+                                            .gauge()
+                                    != null
+                            && registry.find("handover.job.paused").gauge() == null);
         }
     }
 

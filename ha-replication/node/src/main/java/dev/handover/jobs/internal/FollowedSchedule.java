@@ -56,7 +56,7 @@ final class FollowedSchedule {
         if (tick != null) {
             passed = tick;
         }
-        if (job.leadership().isVacant() && !controls.isPaused()) {
+        if (isUnled() && !controls.isPaused() && !job.leadership().isHeldBack()) {
             awaitLeader(tick, now);
         } else {
             unled = null;
@@ -70,11 +70,19 @@ final class FollowedSchedule {
         }
     }
 
+    /** Returns whether there is no leader, or one that lacks the job. */
+    private boolean isUnled() {
+        String leader = job.leadership().leader();
+        return job.leadership().isVacant()
+                || (leader != null && !job.leadership().leads() && controls.isLackedBy(leader));
+    }
+
     private void awaitLeader(@Nullable Instant tick, Instant now) {
         unled = unled == null ? tick : unled;
         waiting = waiting == null ? tick : waiting;
         if (waiting != null && plan.catchUp() == null && !now.isBefore(waiting.plus(ScheduleTerm.LONGEST_WAIT))) {
-            job.giveUp("the run of " + waiting + " has found no leader within " + ScheduleTerm.LONGEST_WAIT + " ("
+            job.giveUp("the run of " + waiting + " has found no leader with this job within "
+                    + ScheduleTerm.LONGEST_WAIT + " ("
                     + job.leadership().source().current() + "). The warnings of the election name the remedy");
             waiting = null;
         }
@@ -122,9 +130,12 @@ final class FollowedSchedule {
 
     @Nullable
     Instant nextDue() {
+        if (job.leadership().isHeldBack() && isUnled()) {
+            return null; // only a colour that is not live has the job
+        }
         Instant recordedDue = recordedDue();
         if (recordedDue != null) {
-            return recordedDue;
+            return job.leadership().isHeldBack() && recordedDue.isBefore(environment.now()) ? null : recordedDue;
         }
         boolean isKnown = schedule instanceof CronSchedule
                 || schedule.isFrequent()

@@ -35,13 +35,14 @@ record JobCatalog(SortedMap<String, CatalogEntry> entries) {
     boolean isRemoved(CatalogEntry entry, Set<String> members) {
         if (members.isEmpty() || entry.isHeldByAny(members)) {
             return false;
+        } else if (entry.holders().isEmpty()) {
+            return true;
         }
         List<String> versions = entries.values().stream()
                 .filter(other -> other.isHeldByAny(members))
                 .map(other -> other.job().version())
                 .toList();
-        return entry.holders().isEmpty()
-                || (!versions.isEmpty() && !versions.contains(entry.job().version()));
+        return !versions.isEmpty() && !versions.contains(entry.job().version());
     }
 
     byte[] encode(String nonce) {

@@ -43,6 +43,16 @@ final class JobControls {
         return request != null && takesRequests.getAsBoolean() ? request.encode() : "";
     }
 
+    /** Returns whether that instance has listed its jobs, and does not schedule this one. */
+    boolean isLackedBy(String instance) {
+        CatalogEntry entry = entry();
+        return listing != null
+                && entry != null
+                && !entry.isScheduledBy(instance)
+                && listing.store().catalog().entries().values().stream()
+                        .anyMatch(other -> other.holders().containsKey(instance));
+    }
+
     long news() {
         CatalogEntry entry = entry();
         return entry == null ? 0 : entry.news();

@@ -27,6 +27,9 @@ public interface JobFleet {
     @Nullable
     List<String> successors(LeadershipSource source);
 
+    /** Returns how much that instance should lead, compared with the others. */
+    int rank(LeadershipSource source, String instance);
+
     /** Transfers the leadership, and keeps priorities from bringing it back. */
     CompletableFuture<?> transfer(LeadershipSource source, String successor);
 }

@@ -125,6 +125,11 @@ public final class JobLeadership {
         return source instanceof GroupLeadership group ? group.patience() : Duration.ZERO;
     }
 
+    /** Returns whether this instance has a colour that is not live. */
+    boolean isHeldBack() {
+        return source instanceof GroupLeadership group && group.isHeldBack();
+    }
+
     String self() {
         return self;
     }

@@ -138,7 +138,11 @@ final class JobListing {
                                     && entry.holders().containsKey(member))));
         }
         all.replaceAll((id, entry) -> {
-            CatalogEntry next = held(entry, own.get(id), members, now);
+            CatalogEntry next = held(
+                    before.isRemoved(entry, members) ? entry.held(entry.job(), Map.of(), now) : entry,
+                    own.get(id),
+                    members,
+                    now);
             if (next.request() != null && next.request().encode().equals(served.get(id))) {
                 next = next.controlled(next.pause(), null);
             }

@@ -101,6 +101,11 @@ final class NodeFleet implements JobFleet {
     }
 
     @Override
+    public int rank(LeadershipSource source, String instance) {
+        return node.leaderRanks(((GroupLeadership) source).log().group()).getOrDefault(NodeId.of(instance), 0);
+    }
+
+    @Override
     public CompletableFuture<?> transfer(LeadershipSource source, String successor) {
         ReplicatedLog log = ((GroupLeadership) source).log();
         return log.transferTo(NodeId.of(successor))

@@ -6,10 +6,12 @@ import dev.handover.leadership.Leadership;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupLeadership;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -29,6 +31,9 @@ final class Resignation {
     private static final int MOST_FAILURES = 3;
     private static final Duration LONGEST_STARVATION = Duration.ofSeconds(15);
     private static final Duration SHORTEST_TERM = Duration.ofSeconds(5);
+    /** By then, a new leader has scheduled all jobs that it has. */
+    private static final Duration LONGEST_START = Duration.ofSeconds(30);
+
     private static final Duration LONGEST_TRANSFER = Duration.ofSeconds(30);
     private static final Duration WARNING_PERIOD = Duration.ofMinutes(10);
     /** Earlier transfers are forgotten after this time without one. */
@@ -42,7 +47,7 @@ final class Resignation {
                 10,
                 "is due and gets no thread. A thread dump shows what occupies them. Give that work a time limit,"
                         + " or add threads (spring.task.scheduling.pool.size, or the executor of @Async)"),
-        UNSCHEDULED(5, "is no longer scheduled on this instance");
+        UNSCHEDULED(5, "is not scheduled on this instance");
 
         /** How long the instance leads before it gives up for the second time. */
         final Duration secondTerm;
@@ -135,7 +140,7 @@ final class Resignation {
     }
 
     private @Nullable Reason reason() {
-        for (String job : dropped) {
+        for (String job : lacking()) {
             Reason reason = new Reason(job, Cause.UNSCHEDULED);
             List<String> successors = successors(reason);
             if (successors == null ? schedules.isEmpty() : !successors.isEmpty()) {
@@ -154,6 +159,19 @@ final class Resignation {
                 .map(job -> new Reason(job.id(), Cause.FAILS))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** Returns the jobs of the election that this instance has cancelled, or that only others have. */
+    private Set<String> lacking() {
+        Set<String> jobs = new TreeSet<>(dropped);
+        if (leadership.ledFor().compareTo(LONGEST_START) >= 0) {
+            catalog.get().entries().forEach((id, entry) -> {
+                if (entry.job().leadership().equals(leadership.name()) && !entry.isScheduledBy(leadership.self())) {
+                    jobs.add(id);
+                }
+            });
+        }
+        return jobs;
     }
 
     private @Nullable String obstacle(Reason reason) {
@@ -251,7 +269,10 @@ final class Resignation {
         } else if (successors.isEmpty()) {
             throw new TransferRefusedException("no other instance can take it");
         }
-        return fleet.transfer(leadership.source(), successors.get(0));
+        // Any but the preferred one would pass the leadership on, in the middle of a run.
+        return fleet.transfer(
+                leadership.source(),
+                Collections.max(successors, Comparator.comparingInt(other -> fleet.rank(leadership.source(), other))));
     }
 
     private void reopen() {

@@ -287,7 +287,7 @@ final class ScheduleTerm {
     /** Returns when the new run was due. */
     private Instant advanceToRun() {
         Instant now = now();
-        Instant tick = plan.isFixedDelay() || controls.isPaused() ? null : schedule.latest(progress.position(), now);
+        Instant tick = plan.isFixedDelay() ? null : schedule.latest(progress.position(), now);
         Instant due = tick != null ? tick : now;
         if (tick != null || plan.isFixedDelay() || plan.catchUp() != null) { // otherwise a request moves nothing
             advance(due);
@@ -335,7 +335,9 @@ final class ScheduleTerm {
             return;
         }
         Instant now = environment.now();
-        Instant next = plan.isFrequent() || controls.isPaused() ? null : nextDue();
+        boolean rests = controls.isPaused()
+                || (job.leadership().isHeldBack() && job.leadership().isVacant());
+        Instant next = plan.isFrequent() || rests ? null : nextDue();
         long aheadMillis =
                 plan.needsRecord() ? Duration.between(storeTime(), now).toMillis() : 0;
         ScheduleRecord.Leader leader =

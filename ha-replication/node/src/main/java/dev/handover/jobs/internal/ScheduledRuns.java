@@ -233,7 +233,7 @@ final class ScheduledRuns implements DueRuns {
     }
 
     private synchronized void observe(Leadership.@Nullable Leading leading) {
-        if (leading == null && !leadership.isVacant()) {
+        if (leading == null && (!leadership.isVacant() || leadership.isHeldBack())) {
             release();
         } else if (leading == null || leadership.isSuspended()) {
             giveBack(); // the term itself may go on after a moment of doubt

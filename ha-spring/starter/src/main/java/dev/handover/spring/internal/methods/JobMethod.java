@@ -11,6 +11,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,7 @@ public final class JobMethod {
     private final boolean isAsync;
     private final Caller caller;
     private final @Nullable Duration timeLimit;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
     private final AtomicInteger inspectedCalls = new AtomicInteger();
     private final Map<String, Job> jobs = new ConcurrentHashMap<>();
     /** The calls of the scheduler that are on their way to the thread of an {@code @Async} method. */
@@ -96,8 +98,9 @@ public final class JobMethod {
                 && inspectedCalls.get() < MOST_INSPECTED_CALLS
                 && inspectedCalls.incrementAndGet() <= MOST_INSPECTED_CALLS
                 && StackWalker.getInstance()
-                        .walk(frames -> frames.anyMatch(frame -> SCHEDULERS.contains(frame.getClassName())))) {
-            inspectedCalls.set(MOST_INSPECTED_CALLS);
+                        .walk(frames -> frames.anyMatch(frame -> SCHEDULERS.contains(frame.getClassName())))
+                && !hasWarned.getAndSet(true)) {
+
             LOG.warn("{} is called by a scheduler, and has no @Scheduled itself. {}", label, JobMethods.OWN_SCHEDULES);
         }
     }

@@ -214,6 +214,9 @@ final class LeaderCall {
     }
 
     private boolean isValid(Leadership.Leading leading) {
+        if (hasTimedOut()) {
+            interruption.interrupt(); // before the method can return early, and commit
+        }
         boolean isValid = !isInterrupted() && !hasTimedOut() && leading.isValid();
         for (LeaderCall call = this; call != null && !isValid && !hasTimedOut(); call = call.outer) {
             call.wasAskedToEnd = true;

@@ -14,6 +14,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 class JobGracePeriodTest {
@@ -38,6 +39,18 @@ class JobGracePeriodTest {
             context.refresh();
             assertThat(JobGracePeriod.of(context, drain)).isEqualTo(grace);
         }
+    }
+
+    @Test
+    void shouldCoverTheExecutorOfAsyncJobs() {
+        ThreadPoolTaskExecutor pool = new ThreadPoolTaskExecutor();
+        pool.setAwaitTerminationSeconds(40);
+        new ApplicationContextRunner()
+                .withBean(ThreadPoolTaskExecutor.class, () -> pool)
+                .run(context -> assertThat(JobGracePeriod.of(context, null)).hasSeconds(40));
+        new ApplicationContextRunner()
+                .withPropertyValues("spring.task.execution.shutdown.await-termination=true")
+                .run(context -> assertThat(JobGracePeriod.of(context, null)).hasSeconds(30));
     }
 
     @Test
