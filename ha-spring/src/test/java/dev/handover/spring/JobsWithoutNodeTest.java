@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
-import dev.handover.jobs.internal.Job;
-import dev.handover.spring.internal.methods.JobMethods;
+import dev.handover.spring.internal.methods.LeadershipSources;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -52,19 +51,24 @@ class JobsWithoutNodeTest {
                             "handover.election.path=/jobs/cleanup")
                     .withBean(AtomicInteger.class, () -> runs)
                     .withBean(Cleanup.class);
-            jar.withPropertyValues("handover.election.candidate=web").run(web -> {
-                assertThat(web).hasNotFailed();
-                for (String name : List.of("first", "second")) {
-                    jar.withPropertyValues("handover.election.candidate=" + name)
-                            .withUserConfiguration(Worker.class)
-                            .run(worker -> Await.until(
-                                    name + " leads, and knows of a run",
-                                    () -> worker.getBean(JobMethods.class).shown().stream()
-                                            .map(Job::status)
-                                            .anyMatch(job ->
-                                                    job.leads() && job.last().success() != null)));
-                }
-            });
+            jar.withPropertyValues("handover.election.candidate=web")
+                    .run(
+                            web -> {
+                                assertThat(web).hasNotFailed();
+                                for (String name : List.of("first", "second")) {
+                                    jar.withPropertyValues("handover.election.candidate=" + name)
+                                            .withUserConfiguration(Worker.class)
+                                            .run(worker -> Await.until(name + " leads, and knows of a run", () -> worker
+                                                    .getBean(LeadershipSources.class)
+                                                    .get("cleanup")
+                                                    .engine()
+                                                    .board()
+                                                    .jobs()
+                                                    .stream()
+                                                    .anyMatch(job -> job.leads()
+                                                            && job.last().success() != null)));
+                                }
+                            });
         }
         assertThat(runs).hasValue(1);
     }

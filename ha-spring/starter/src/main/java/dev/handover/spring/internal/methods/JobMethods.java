@@ -1,7 +1,6 @@
 package dev.handover.spring.internal.methods;
 
 import dev.handover.Registration;
-import dev.handover.jobs.internal.Job;
 import dev.handover.logging.Loggers;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -15,7 +14,7 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.context.EmbeddedValueResolverAware;
 import org.springframework.util.StringValueResolver;
 
-/** The {@code @LeaderOnly} methods of the application, and the jobs that operators see. Any thread. */
+/** The {@code @LeaderOnly} methods of the application. Any thread. */
 public final class JobMethods implements EmbeddedValueResolverAware {
     private static final Logger LOG = Loggers.of(JobMethods.class);
 
@@ -47,7 +46,7 @@ public final class JobMethods implements EmbeddedValueResolverAware {
 
     private final Map<Key, JobMethod> scheduled = new ConcurrentHashMap<>();
     private final Map<Key, JobMethod> others = new ConcurrentHashMap<>();
-    private final Set<Job> shown = new CopyOnWriteArraySet<>();
+
     private final Set<ListenerTerm> terms = new CopyOnWriteArraySet<>();
 
     private volatile StringValueResolver values = text -> text;
@@ -125,15 +124,5 @@ public final class JobMethods implements EmbeddedValueResolverAware {
             }
         }
         return null;
-    }
-
-    /** Shows a job to operators until the registration is closed. */
-    public Registration show(Job job) {
-        shown.add(job);
-        return () -> shown.remove(job);
-    }
-
-    public List<Job> shown() {
-        return List.copyOf(shown);
     }
 }

@@ -12,7 +12,6 @@ import dev.handover.logging.Loggers;
 import dev.handover.spring.internal.lifecycle.InstanceColour;
 import dev.handover.spring.internal.methods.CatchUpRule;
 import dev.handover.spring.internal.methods.JobMethod;
-import dev.handover.spring.internal.methods.JobMethods;
 import dev.handover.spring.internal.methods.LeaderOnlyInterceptor;
 import dev.handover.spring.internal.methods.LeadershipSources;
 import dev.handover.spring.internal.methods.ScheduledCall;
@@ -168,7 +167,7 @@ final class JobTask extends CompletableFuture<@Nullable Void> implements Schedul
                 sources().runsEverywhere() ? null : JobRecords.of(beans, job, plan),
                 startNanos,
                 () -> counts.count(leadership.name(), job.name(), false));
-        JobMethods methods = beans.getBean(JobMethods.class);
+
         return () -> {
             if (isDone()) {
                 return;
@@ -176,7 +175,7 @@ final class JobTask extends CompletableFuture<@Nullable Void> implements Schedul
             JobEngine.Scheduled scheduled = leadership.engine().schedule(job, plan, runner);
             runs.add(scheduled);
             own(() -> end(scheduled));
-            own(methods.show(job));
+
             counts.measure(job, leadership.engine().board());
         };
     }
