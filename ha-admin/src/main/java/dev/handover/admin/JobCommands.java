@@ -3,10 +3,12 @@ package dev.handover.admin;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.jobs.internal.JobBoard;
 import dev.handover.jobs.internal.JobStatus;
+import dev.handover.jobs.internal.RunResult;
 import dev.handover.ops.internal.overview.Row;
 import dev.handover.ops.internal.verdict.JobProblems;
 import dev.handover.replication.register.internal.RegisterGroups;
 import java.io.IOException;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -64,12 +66,19 @@ final class JobCommands {
         return Store.answer(change.thenApply(stored -> done), store);
     }
 
+    private static String inWords(RunResult run) {
+        return run.start().truncatedTo(ChronoUnit.SECONDS) + " " + Row.word(run.outcome()) + " after "
+                + run.duration().toMillis() + " ms on " + run.instance()
+                + (run.version().isEmpty() ? "" : ", version " + run.version())
+                + (run.error().isEmpty() ? "" : ": " + run.error());
+    }
+
     private static CommandResult describe(JobStatus job) {
         CommandResult result = new CommandResult()
                 .with("job", job.id())
                 .with("state", job.removed() ? "removed" : JobProblems.state(job))
                 .with("schedule", job.schedule())
-                .with("next", job.nextDue());
+                .with("next", job.nextDue() == null ? null : job.nextDue().truncatedTo(ChronoUnit.SECONDS));
         if (job.paused() != null) {
             result.with("pausedBy", job.paused().user())
                     .with("pausedAt", job.paused().time());
@@ -77,7 +86,7 @@ final class JobCommands {
         return result.with(
                 "runs",
                 job.runs().stream()
-                        .map(run -> new CommandResult()
+                        .map(run -> CommandResult.inWords(inWords(run))
                                 .with("start", run.start())
                                 .with("outcome", Row.word(run.outcome()))
                                 .with("millis", run.duration().toMillis())

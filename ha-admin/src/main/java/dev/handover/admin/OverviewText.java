@@ -36,7 +36,8 @@ final class OverviewText {
                             text.table("instances"),
                             row -> row.has("version") ? "version " + row.text("version") : "instances"));
         }
-        text.section("Jobs", text.table("jobs").map(text::job));
+        text.section(
+                "Jobs, with their last runs (X: failed)", text.table("jobs").map(text::job));
         text.section("Guards, last minute", text.table("guards").map(OverviewText::guard));
         text.section("Backup", text.table("backup").map(text::backup));
         text.section(
@@ -104,7 +105,9 @@ final class OverviewText {
                 .filter(run -> run.text("job").equals(job.text("id")))
                 .forEach(run -> marks.append(run.text("failed").equals("true") ? 'X' : '.'));
         return String.format(Locale.ROOT, "[%10s] %s: %s", marks.reverse(), job.text("id"), job.text("state"))
-                + (job.has("next") ? ", next " + relative(job, "next") : "")
+                + (job.has("next")
+                        ? (job.number("next") < nowMillis ? ", due " : ", next ") + relative(job, "next")
+                        : "")
                 + (job.has("error") ? "; last error " + relative(job, "errorAt") + ": " + job.text("error") : "");
     }
 

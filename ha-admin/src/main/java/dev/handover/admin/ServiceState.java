@@ -5,6 +5,7 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.jobs.internal.JobBoard;
 import dev.handover.jobs.internal.JobStatus;
+import dev.handover.ops.internal.overview.ActionLog;
 import dev.handover.ops.internal.overview.Changes;
 import dev.handover.ops.internal.overview.FindingRows;
 import dev.handover.ops.internal.overview.JobRows;
@@ -38,12 +39,16 @@ record ServiceState(
         String problem) {
     static final ServiceState NONE = new ServiceState(List.of(), Set.of(), Map.of(), List.of(), "");
 
-    /** Reads the jobs. */
+    /** Reads the jobs and the operators' actions. */
     static ServiceState read(ConfigurationStore store, List<Member> members) {
         JobBoard board = JobBoard.of(store.records(), members);
         try {
             return new ServiceState(
-                    Store.answer(board.refresh(), store), board.removedGroups(), Map.of(), List.of(), "");
+                    Store.answer(board.refresh(), store),
+                    board.removedGroups(),
+                    Map.of(),
+                    Store.answer(new ActionLog(store.records()).read(), store),
+                    "");
         } catch (IOException e) {
             return new ServiceState(List.of(), Set.of(), Map.of(), List.of(), Objects.toString(e.getMessage()));
         }
@@ -61,6 +66,7 @@ record ServiceState(
         }
         Map<String, String> hosts = new TreeMap<>();
         Row.select(rows, "instances").forEach(row -> hosts.put(row.text("node"), row.text("host")));
+        rows.addAll(overview);
         rows.addAll(JobRows.of(jobs, node -> hosts.getOrDefault(node.value(), node.value())));
         return new ServiceState(jobs, removedGroups, found, Changes.ordered(rows), problem);
     }

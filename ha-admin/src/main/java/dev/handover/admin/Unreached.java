@@ -24,7 +24,9 @@ final class Unreached {
             return away.connected().isEmpty()
                     ? Verdicts.withoutNodes("", command)
                     : Verdicts.withoutMostVoters(command);
-        } else if (arguments.has(ZOOKEEPER) || arguments.has(Database.OPTION)) {
+        } else if (arguments.has(Database.OPTION)) {
+            return Verdicts.withoutDatabase(ANY_NODE + options(arguments));
+        } else if (arguments.has(ZOOKEEPER)) {
             return Verdicts.withoutStore(ANY_NODE + options(arguments));
         } else if (!arguments.has(VOTERS) && failure.getCause() instanceof ConnectException) {
             return Verdicts.withoutNodes(

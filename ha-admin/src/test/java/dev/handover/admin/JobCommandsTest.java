@@ -9,6 +9,7 @@ import dev.handover.ops.OpsModel;
 import dev.handover.replication.HaNode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,23 @@ class JobCommandsTest {
 
     private Ran run(String command) {
         return Ran.command("", command, new String[0], "--voters", voters);
+    }
+
+    @Test
+    void shouldSayThatARunIgnoresItsTimeLimit(@TempDir Path directory) {
+        Semaphore socket = new Semaphore(0);
+        try (HaNode node = TestNodes.voter("a", voters, directory).start()) {
+            Jobs.recurring(node, "export")
+                    .fixedDelay(Duration.ofDays(1))
+                    .timeLimit(Duration.ofMillis(200))
+                    .execute(run -> socket.acquireUninterruptibly());
+            Await.until("it hangs", () -> run("job list").out().contains("state: hangs"));
+            run("job pause export --by ada");
+            assertThat(run("status").out())
+                    .contains("critical: Job export hangs", "thread dump", "ada: job pause export");
+            socket.release();
+            Await.until("its end", () -> run("job list").out().contains("state: paused"));
+        }
     }
 
     @Test

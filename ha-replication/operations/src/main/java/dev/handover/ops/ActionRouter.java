@@ -38,6 +38,7 @@ final class ActionRouter {
     /** Together with the search for the node, this is below the 30 s that an operator's request may take. */
     private static final Duration TIMEOUT = Duration.ofSeconds(26);
 
+    private static final int MAX_SUGGESTIONS = 10;
     private static final String OFFERS = "actions";
 
     private final HaNode node;
@@ -146,7 +147,7 @@ final class ActionRouter {
         throw refusal(
                 request,
                 withOthers(handlers.get().stream().map(OpsHandler::action).toList()),
-                ", nor by another node that answers and allows actions. Load the page again to see what is possible");
+                ", nor by another node that answers and allows actions");
     }
 
     private OpsHandler handlerOf(ActionRequest request) {
@@ -161,22 +162,22 @@ final class ActionRouter {
     }
 
     private IllegalArgumentException refusal(ActionRequest request, List<OpsAction> offered, String advice) {
+        List<String> similar = offered.stream()
+                .filter(action ->
+                        action.name().equals(request.name()) || action.subject().equals(request.subject()))
+                .map(action -> action.name() + " " + action.subject())
+                .limit(MAX_SUGGESTIONS)
+                .toList();
         return new IllegalArgumentException(offered.stream()
                 .filter(action -> request.target() != null && request.isFor(action))
                 .findFirst()
                 .map(action -> "target '" + request.target() + "' is not one of " + action.targets())
                 .orElse("'" + request.name() + "' of '" + request.subject() + "' is not offered by node " + node.id()
-                        + " now" + advice));
+                        + " now" + advice + (similar.isEmpty() ? "" : ". Offered are " + similar)));
     }
 
     private CompletionStage<String> run(OpsHandler handler, ActionRequest request) {
-        LOG.info(
-                "{}/{} an operator requests {} to {}, as {}",
-                request.subject(),
-                node.id(),
-                request.name(),
-                request.target(),
-                request.user());
+        LOG.info("{}/{} an operator ({}) requests {}", request.subject(), node.id(), request.user(), request);
         return handler.run().apply(request.target(), request.user());
     }
 

@@ -49,7 +49,8 @@ final class NodeFindings {
         Redundancy redundancy = status.redundancy();
         SiteStatus site = node.siteStatus(group).orElse(null);
         boolean isLed = OpsSites.follows(node, group)
-                || (node.isConnectedWithLeader(group) && status.role() != Role.RECONCILING)
+                || (node.isConnectedWithLeader(group)
+                        && (status.role() != Role.RECONCILING || isTakingOverInOrder(status)))
                 || (status.configuration() != null && status.configuration().isRemoved(node.id()));
         found.addAll(new ReplicaReport(
                         node.id(),
@@ -68,6 +69,14 @@ final class NodeFindings {
                 .map(ArchiveStatus::shared)
                 .filter(shared -> !shared.isEmpty())
                 .ifPresent(shared -> found.add(Finding.sharedArchive(node.id(), shared)));
+    }
+
+    /** Callers only wait for a moment in a transfer. The replica itself reports one that does not end. */
+    private static boolean isTakingOverInOrder(GroupStatus status) {
+        return status.configuration() != null
+                && status.configuration().reason().startsWith("transfer from ")
+                && status.leaderless() == null
+                && status.stalled() == null;
     }
 
     private void dependency(Dependency one) {
@@ -124,7 +133,11 @@ final class NodeFindings {
                             item.detail().lines().findFirst().orElse(""),
                             "Start the wanted version, or choose 'keep'.");
                 } else {
-                    add(level, "Service " + name + " is changing", "", "The timeline shows its progress.");
+                    add(
+                            level,
+                            "Service " + name + " is changing",
+                            "",
+                            "Wait. A new version that is worse is rolled back.");
                 }
             }
             case "drills" -> {

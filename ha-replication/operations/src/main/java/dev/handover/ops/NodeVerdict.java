@@ -129,9 +129,12 @@ final class NodeVerdict implements AutoCloseable {
         return steady;
     }
 
-    /** Returns the present findings of this node as the others get them. */
+    /** Returns the findings for other nodes. They keep them for seconds, so a moment without a leader is left out. */
     List<Finding> reported(List<Finding> own) {
-        return List.copyOf(steady(own).values());
+        return steady(own).entrySet().stream()
+                .filter(one -> one.getValue().kind() != Kind.LEADERLESS || lastSeen.containsKey(one.getKey()))
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
     /** Begins to read the profiles if they are old, and returns whether waiting would bring nothing newer. */

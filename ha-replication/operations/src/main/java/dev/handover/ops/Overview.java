@@ -14,6 +14,7 @@ import dev.handover.ops.internal.overview.GuardRows;
 import dev.handover.ops.internal.overview.JobRows;
 import dev.handover.ops.internal.overview.ReleaseRows;
 import dev.handover.ops.internal.overview.Row;
+import dev.handover.ops.internal.verdict.HostNames;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.internal.NodeColours;
 import dev.handover.replication.internal.NodeEnvironments;
@@ -24,10 +25,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Collects the first screen. It asks other nodes and the store only while an operator is looking. Any thread. */
 final class Overview {
@@ -44,6 +47,7 @@ final class Overview {
     private volatile String name;
     private volatile String version = "";
     private volatile long wantedUntilNanos;
+    private volatile @Nullable Instant storeAwaySince;
 
     Overview(HaNode node, PeerReports peers, ActionHistory actions) {
         this.node = node;
@@ -72,6 +76,8 @@ final class Overview {
     void tick() {
         guards.tick(environment.nanoTime());
         actions.save();
+        Instant since = storeAwaySince;
+        storeAwaySince = node.storeStatus().reachable() ? null : Objects.requireNonNullElseGet(since, environment::now);
         if (environment.nanoTime() - wantedUntilNanos < 0) {
             reads.forEach(Refresh::demand);
         }
@@ -123,6 +129,7 @@ final class Overview {
         if (NodeColours.of(node).isEmpty()) {
             rows.addAll(Changes.ofVersions(instances));
         }
+        Optional.ofNullable(storeAwaySince).map(Changes::storeAway).ifPresent(rows::add);
         return Changes.ordered(rows);
     }
 
@@ -135,11 +142,10 @@ final class Overview {
     /** A new instance reports its host before its profile is read. One that has ended has only a profile. */
     private Function<NodeId, String> hosts(Map<NodeId, List<Row>> reports) {
         Map<NodeId, String> hosts = new HashMap<>();
-        node.continuity().profiles().known().forEach(profile -> hosts.put(profile.node(), profile.host()));
+
         reports.forEach(
                 (id, report) -> Row.select(report, INSTANCES).forEach(row -> hosts.putIfAbsent(id, row.text("host"))));
-        hosts.values().removeIf(String::isEmpty);
-        return id -> hosts.getOrDefault(id, id.value());
+        return HostNames.of(node.continuity().profiles().known(), hosts);
     }
 
     private static Row instance(Member member, List<Row> report) {

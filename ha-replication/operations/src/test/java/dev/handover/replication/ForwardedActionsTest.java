@@ -73,6 +73,18 @@ class ForwardedActionsTest {
     }
 
     @Test
+    void shouldStayHealthyDuringATransfer() {
+        cluster.running.keySet().forEach(node -> cluster.await(node, verdict -> verdict.state() == State.HEALTHY));
+        CompletableFuture<String> transfer = access("a", "key").perform("transfer", "orders", "b", "orders", "ada");
+        while (!transfer.isDone()) {
+            cluster.simulator.sleep(Duration.ofNanos(200_000));
+            assertThat(cluster.running.keySet())
+                    .extracting(cluster::verdict)
+                    .allMatch(verdict -> verdict.state() == State.HEALTHY);
+        }
+    }
+
+    @Test
     void shouldRequireTheKeyOfTheNodeThatActs() {
         offerFlush("a", List.of(), CompletableFuture.completedFuture("empty"));
         OpsAccess entry = access("b", "key");

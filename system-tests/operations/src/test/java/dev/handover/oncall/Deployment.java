@@ -75,7 +75,7 @@ final class Deployment implements AutoCloseable {
             import org.springframework.security.core.userdetails.*;
             import org.springframework.security.provisioning.*;
             import org.springframework.security.web.*;
-            import org.springframework.boot.security.autoconfigure.actuate.web.servlet.*;
+
             """
                         + block("java"));
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", source.toString()))
@@ -189,6 +189,13 @@ final class Deployment implements AutoCloseable {
                 0,
                 80,
                 TimeUnit.MILLISECONDS);
+    }
+
+    /** Runs the manual's command for scripts. */
+    String typeCommand() throws IOException {
+        return Program.of("sh", "-c", block("sh").replace("10.0.0.100:8081", "127.0.0.1:" + operations))
+                .env("PASSWORD", PASSWORD)
+                .succeed();
     }
 
     static HttpRequest.Builder request(int port, String path) {

@@ -88,7 +88,7 @@ class OnCallIT {
     private void badRelease() {
         that(desktop, "#name").hasText("shop");
         that(desktop, "[data-standing=live]").hasText(Pattern.compile("blue 1.9.*web-1, web-2"));
-        that(desktop, "#restorable").containsText("can be restored back to");
+        that(desktop, "#restorable").containsText("Oldest state that can be restored");
         byKeyboard("#releases [data-action=switch]", "shop");
         that(desktop, ".switch").containsText("rolled back");
         that(desktop, ".signals tr:has(.bad):has-text('GET /checkout')").containsText("100 % of");
@@ -96,7 +96,7 @@ class OnCallIT {
         that(desktop, ".way").containsText("Fix green 2.0");
         that(desktop, "#changes").containsText("ada: switch shop");
         that(desktop, "#state").containsText("Healthy");
-        that(desktop, "#guard-table").containsText("closed on 3");
+        that(desktop, "#guard-table").containsText(Pattern.compile("stockall closed.* of 60"));
         that(desktop, "#nodes").isHidden();
         screenshots("roll-back");
     }
@@ -160,14 +160,14 @@ class OnCallIT {
         return answer.body();
     }
 
-    private void wayBack() {
+    private void wayBack() throws IOException {
         byTouch(PAYOUTS + " [data-action=pause-job]", "");
         that(desktop, PAYOUTS).containsText("Paused by ada");
         that(phone, ".way").hasText("The way back to blue 1.9 is open.");
         byTouch("#releases [data-action=back]", "shop");
         that(desktop, ".switch").containsText("green 2.1 → blue 1.9committed");
         byTouch(PAYOUTS + " [data-action=resume-job]", "");
-        byKeyboard(PAYOUTS + " [data-action=run-job]", "");
+        assertThat(shop.typeCommand()).contains("a run is requested");
         that(desktop, PAYOUTS + " .marks").hasText("✕✓");
         that(desktop, "#state").containsText("Healthy");
         desktop.locator(PAYOUTS + " .marks").press("Enter");
@@ -201,7 +201,7 @@ class OnCallIT {
         for (int instance = 0; instance < shop.management.size(); instance++) {
             desktop.reload();
             that(desktop, "#first").containsText("The configuration store does not answer");
-            that(desktop, "#changes").containsText("ada");
+            that(desktop, "#changes").containsText(Pattern.compile("stopped answering.*ada"));
         }
         screenshots("no-database");
         for (String part : List.of("page", "status.json", "events")) {

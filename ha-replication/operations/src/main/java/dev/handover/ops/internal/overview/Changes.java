@@ -32,6 +32,11 @@ public final class Changes {
                 .with("text", text);
     }
 
+    /** Returns an outage that lasts. Its incident can be stored only afterwards. */
+    public static Row storeAway(Instant since) {
+        return change(since, "bad", "incident", "the configuration store stopped answering");
+    }
+
     /** Returns one change for each kind of trouble in each incident. Roll-backs are listed as releases. */
     public static List<Row> of(List<Incident> incidents, Function<NodeId, String> hosts) {
         List<Row> rows = new ArrayList<>();

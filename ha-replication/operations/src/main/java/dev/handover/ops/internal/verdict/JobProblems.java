@@ -1,12 +1,12 @@
 package dev.handover.ops.internal.verdict;
 
-import dev.handover.continuity.Profile;
 import dev.handover.jobs.internal.JobStatus;
 import dev.handover.jobs.internal.RunResult;
 import dev.handover.ops.OpsLevel;
 import dev.handover.ops.OpsVerdict.Problem;
 import dev.handover.ops.OpsVerdict.State;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -25,7 +25,7 @@ public final class JobProblems {
     private JobProblems() {}
 
     public static OpsLevel level(JobStatus job) {
-        if (job.paused() == null && job.consecutiveFailures() >= KEEPS_FAILING) {
+        if (hangs(job) || (job.paused() == null && job.consecutiveFailures() >= KEEPS_FAILING)) {
             return OpsLevel.BAD;
         }
         return job.paused() != null || job.consecutiveFailures() > 0 || isOverdue(job) ? OpsLevel.WARN : OpsLevel.OK;
@@ -33,7 +33,9 @@ public final class JobProblems {
 
     /** Returns the state in a word or two. */
     public static String state(JobStatus job) {
-        if (job.requested() != null) {
+        if (hangs(job)) {
+            return "hangs";
+        } else if (job.requested() != null) {
             return "run requested";
         } else if (job.paused() != null) {
             return "paused";
@@ -45,7 +47,18 @@ public final class JobProblems {
         return job.running() ? "running" : "waiting";
     }
 
-    public static boolean isOverdue(JobStatus job) {
+    /** Returns whether the present run has passed its time limit, and has not ended. */
+    private static boolean hangs(JobStatus job) {
+        Instant start = job.last().start();
+        return job.running()
+                && start != null
+                && job.runs().stream()
+                        .anyMatch(run -> run.outcome() == RunResult.Outcome.TIMED_OUT
+                                && start.isBefore(
+                                        run.start().plus(run.duration().dividedBy(2))));
+    }
+
+    private static boolean isOverdue(JobStatus job) {
         return job.overdue().compareTo(OVERDUE) > 0;
     }
 
@@ -65,7 +78,7 @@ public final class JobProblems {
         Map<List<Object>, List<JobStatus>> alike = seen.jobs().stream()
                 .filter(job -> !job.removed() && level(job) != OpsLevel.OK)
                 .collect(Collectors.groupingBy(
-                        job -> List.of(level(job), job.paused() != null, isOverdue(job)),
+                        job -> List.of(level(job), hangs(job), job.paused() != null, isOverdue(job)),
                         LinkedHashMap::new,
                         Collectors.toList()));
         return alike.values().stream()
@@ -78,7 +91,17 @@ public final class JobProblems {
         State state = level(job) == OpsLevel.BAD ? State.CRITICAL : State.WARNING;
         String first = names.size() == 1 ? "" : job.name() + ": ";
         String id = job.id().matches("[\\w./-]+") ? job.id() : "'" + job.id().replace("'", "'\\''") + "'";
-        if (job.paused() != null) {
+        RunResult run = lastFailure(job).orElse(null);
+        if (hangs(job) && run != null) {
+            return new Problem(
+                    state,
+                    Words.subject("job", names, "hangs", "hang"),
+                    first + "A run has passed its time limit and ignores its interrupt" + where(seen, run)
+                            + ". No other can begin.",
+                    "Take a thread dump of that instance, and restart it. Give the job's sockets time-outs.",
+                    "",
+                    "");
+        } else if (job.paused() != null) {
             return new Problem(
                     state,
                     Words.subject("job", names, "is", "are") + " paused",
@@ -97,7 +120,7 @@ public final class JobProblems {
                     "Only if a release has removed the job:",
                     seen.admin("job forget " + id));
         }
-        RunResult run = lastFailure(job).orElse(null);
+
         return new Problem(
                 state,
                 state == State.WARNING
@@ -105,7 +128,7 @@ public final class JobProblems {
                         : Words.subject("job", names, "keeps", "keep") + " failing",
                 run == null ? "" : first + error(run) + where(seen, run),
                 remedy(job, run == null ? "" : run.version()),
-                "Then run it again:",
+                "Then run it again, on the page or with:",
                 seen.admin("job run " + id));
     }
 
@@ -123,8 +146,7 @@ public final class JobProblems {
 
     private static String where(Observation seen, RunResult run) {
         String host = Words.node(run.instance())
-                .map(seen.facts().profiles()::get)
-                .map(Profile::host)
+                .map(HostNames.of(seen.facts().profiles().values(), Map.of()))
                 .orElse(run.instance());
         return " (on " + host + (run.version().isEmpty() ? "" : ", version " + run.version()) + ")";
     }

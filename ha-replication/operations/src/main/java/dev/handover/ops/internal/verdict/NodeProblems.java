@@ -237,7 +237,7 @@ final class NodeProblems {
                     "The configuration store does not answer",
                     Words.sentences(Words.services(down), seen.facts().storeProblem(), NO_FAILOVER),
                     (seen.facts().adminOptions().startsWith("--database ") ? "Start the database" : "Start it")
-                            + ", or restore the network to it. While it can return, restart no node.",
+                            + ", or restore the network to it. Restart no node before it is back.",
                     seen.isDisposable() ? "" : Words.ifLost("its data"),
                     seen.isDisposable() ? "" : seen.recover(List.of())));
         }

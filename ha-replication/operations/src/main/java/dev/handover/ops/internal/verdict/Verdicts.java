@@ -60,6 +60,18 @@ public final class Verdicts {
         return blind("ha-admin does not reach the configuration store", detail, remedy, purpose, recover);
     }
 
+    /** Does the same for a database. The tool cannot know whether its instances are disposable. */
+    public static OpsVerdict withoutDatabase(String recover) {
+        Problem any = withoutStore(recover).problems().get(0);
+        return blind(
+                any.title(),
+                any.detail(),
+                "Start the database, or restore the network to it. " + any.remedy(),
+                "Disposable instances have their own recovery in docs/operations/runbook.md. With data directories: "
+                        + any.purpose(),
+                recover);
+    }
+
     /** Returns the verdict of a tool that reaches some voters, of which too few vote. */
     public static OpsVerdict withoutMostVoters(String recover) {
         return blind(
