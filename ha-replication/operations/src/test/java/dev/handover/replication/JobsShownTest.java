@@ -7,6 +7,7 @@ import dev.handover.ops.OpsAccess;
 import dev.handover.ops.OpsVerdict;
 import dev.handover.ops.OpsVerdict.State;
 import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,6 +67,22 @@ class JobsShownTest {
         assertThat(cluster.model("d").snapshot().overview().get("runs"))
                 .extracting(run -> run.get("outcome"))
                 .containsExactly("succeeded", "failed", "failed", "failed", "succeeded");
+    }
+
+    @Test
+    void shouldShowTheNextRunOfAJobThatHasNeverRun() {
+        for (String name : List.of("a", "b")) {
+            Jobs.recurring(cluster.running.get(name).node(), "yearly")
+                    .cron("0 0 2 1 7 *", ZoneOffset.UTC)
+                    .execute(run -> {});
+        }
+        cluster.simulator.sleep(Duration.ofSeconds(15));
+        for (String name : cluster.running.keySet()) {
+            assertThat(cluster.model(name).currentSnapshot().join().overview().get("jobs"))
+                    .as(name)
+                    .hasSize(2)
+                    .allMatch(job -> job.containsKey("next"));
+        }
     }
 
     @Test
