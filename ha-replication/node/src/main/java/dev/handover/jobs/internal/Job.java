@@ -4,7 +4,6 @@ import dev.handover.Registration;
 import dev.handover.internal.Environment;
 import dev.handover.leadership.Leadership;
 import dev.handover.logging.Loggers;
-import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -12,9 +11,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
@@ -165,7 +164,7 @@ public final class Job {
             Leadership.Leading leading = leadership.leading();
             if (leading != null && isConfirmed(leading, isTick, isNested)) {
                 run = new Run(leading, tick, turn, counted);
-                run.whenTimedOut(interrupt);
+                run.interruptAtLimit(interrupt);
                 return run;
             }
             boolean isOpen = leadership.leading() != null || leadership.isVacant();
@@ -266,7 +265,6 @@ public final class Job {
                         .timers()
                         .completeOnTimeout(
                                 timedOut, true, TimeUnit.NANOSECONDS.convert(timeLimit), TimeUnit.NANOSECONDS);
-                whenTimedOut(this::reportTimeOut);
             }
         }
 
@@ -282,12 +280,31 @@ public final class Job {
             });
         }
 
+        /** The report comes first, so that it shows where the run waits. */
+        private void interruptAtLimit(Runnable interrupt) {
+            whenTimedOut(() -> {
+                try {
+                    reportTimeOut();
+                } finally {
+                    interrupt.run();
+                }
+            });
+        }
+
         /** Reports the failure at once, because the run may ignore its interrupt. It keeps its turn until it ends. */
         private void reportTimeOut() {
             String error =
                     "it has not ended within its time limit of " + JobPlan.text(Objects.requireNonNull(timeLimit));
             if (recordOnce(RunResult.Outcome.TIMED_OUT, error)) {
-                LOG.warn("{}: a run is interrupted, because {}. The next one waits until it has returned", id(), error);
+                Thread thread = turn.thread;
+                Throwable place = new TimeoutException("where the run was at its limit");
+                place.setStackTrace(thread == null ? new StackTraceElement[0] : thread.getStackTrace());
+                LOG.warn(
+                        "{}: a run is interrupted, because {}. No instance runs the job until it has returned; restart"
+                                + " this one if it does not",
+                        id(),
+                        error,
+                        place);
                 changed();
             }
         }
@@ -312,7 +329,7 @@ public final class Job {
             if (outcome == RunResult.Outcome.TIMED_OUT) {
                 reportTimeOut();
             } else if (outcome != RunResult.Outcome.LOST) {
-                recordOnce(outcome, failure == null ? "" : describe(failure));
+                recordOnce(outcome, failure == null ? "" : RunResult.describe(failure));
             } else if (recordOnce(outcome, "it was interrupted, because its instance stopped or lost the leadership")) {
                 giveUp("a run was interrupted, because this instance stops or no longer leads. At a stop, a longer"
                         + " drain timeout (handover.drain-timeout) lets it finish");
@@ -363,16 +380,6 @@ public final class Job {
                         .with(new LastRun(history.last().start(), success, duration));
                 return true;
             }
-        }
-    }
-
-    private static String describe(Throwable failure) {
-        boolean isWrapper = failure instanceof CompletionException || failure instanceof UndeclaredThrowableException;
-        try {
-            return String.valueOf((isWrapper && failure.getCause() != null ? failure.getCause() : failure).toString());
-        } catch (RuntimeException e) { // the run must end whatever the application's exception does
-            return failure.getClass().getName() + ", whose message throws "
-                    + e.getClass().getName();
         }
     }
 
@@ -440,7 +447,7 @@ public final class Job {
         continueHistory();
         failed++;
         ownFailures++;
-        record(environment.now(), RunResult.Outcome.FAILED, describe(failure));
+        record(environment.now(), RunResult.Outcome.FAILED, RunResult.describe(failure));
     }
 
     void record(Instant due, RunResult.Outcome outcome, String error) {

@@ -144,6 +144,7 @@ public final class JobEngine implements Registration {
             schedules.add(runs);
             election(job.leadership()).add(runs);
             list(job, End.CANCELLED);
+            logPause(id, null, pause(seen, id));
             if (supervision == null) {
                 superviseAfter(WHILE_LEADING);
             }
@@ -219,6 +220,23 @@ public final class JobEngine implements Registration {
                     || !Objects.equals(before.entries().get(id), now.entries().get(id))) {
                 runs.wake();
             }
+        }
+        schedules.stream()
+                .map(runs -> runs.job().id())
+                .distinct()
+                .forEach(id -> logPause(id, pause(before, id), pause(now, id)));
+    }
+
+    private static @Nullable JobAction pause(@Nullable JobCatalog catalog, String id) {
+        CatalogEntry entry = catalog == null ? null : catalog.entries().get(id);
+        return entry == null ? null : entry.pause();
+    }
+
+    private static void logPause(String id, @Nullable JobAction before, @Nullable JobAction now) {
+        if (now != null && !now.equals(before)) {
+            LOG.info("{} is paused by {} since {}", id, now.user(), now.time());
+        } else if (now == null && before != null) {
+            LOG.info("{} is resumed", id);
         }
     }
 

@@ -1,9 +1,13 @@
 package dev.handover.jobs.internal;
 
+import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 
 /**
  * How one run has ended. Texts have one line of bounded length, and are empty if they are unknown.
@@ -13,6 +17,9 @@ import java.util.List;
  */
 public record RunResult(
         Instant start, String instance, String version, Duration duration, Outcome outcome, String error) {
+    /** Causes can form a circle. */
+    private static final int MOST_CAUSES = 20;
+
     /** The kinds of ends. */
     public enum Outcome {
         SUCCEEDED,
@@ -36,6 +43,23 @@ public record RunResult(
         instance = RecordText.firstLine(instance);
         version = RecordText.firstLine(version);
         error = RecordText.firstLine(error);
+    }
+
+    /** Returns the first lines of an exception and of its root cause. */
+    static String describe(Throwable thrown) {
+        try {
+            List<String> lines = Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+                    .limit(MOST_CAUSES)
+                    .dropWhile(e -> (e instanceof CompletionException || e instanceof UndeclaredThrowableException)
+                            && e.getCause() != null)
+                    .map(e -> RecordText.firstLine(e.toString()))
+                    .toList();
+            String root = lines.get(lines.size() - 1);
+            return lines.get(0).contains(root) ? lines.get(0) : lines.get(0) + ", caused by " + root;
+        } catch (RuntimeException e) { // the run must end whatever the application's exception does
+            return thrown.getClass().getName() + ", whose message throws "
+                    + e.getClass().getName();
+        }
     }
 
     String encode() {

@@ -4,12 +4,14 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -83,6 +85,13 @@ class JobRecordsTest {
                                     () -> JobCatalog.decode(damaged(catalog().encode(""))))))
                     .allMatch(failure -> failure == null || failure instanceof IllegalArgumentException);
         }
+    }
+
+    @Test
+    void shouldNameAnErrorWithItsRootCause() {
+        Exception failure = new IllegalStateException("sync failed\nbadly", new IOException("disk full"));
+        assertThat(RunResult.describe(new CompletionException(failure)))
+                .isEqualTo("java.lang.IllegalStateException: sync failed, caused by java.io.IOException: disk full");
     }
 
     private byte[] damaged(byte[] content) {
