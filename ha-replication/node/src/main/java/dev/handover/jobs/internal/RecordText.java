@@ -22,7 +22,11 @@ final class RecordText {
 
     /** Returns the beginning of a foreign text, fit for a line or a field. */
     static String firstLine(String text) {
-        if (text.length() <= LONGEST_TEXT && text.chars().noneMatch(RecordText::isUnfit)) {
+        int fit = 0;
+        while (fit < Math.min(text.length(), LONGEST_TEXT) && !isUnfit(text.charAt(fit))) {
+            fit++;
+        }
+        if (fit == text.length()) {
             return text;
         }
         StringBuilder line = new StringBuilder();

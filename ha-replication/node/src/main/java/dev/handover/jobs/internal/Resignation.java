@@ -120,9 +120,10 @@ final class Resignation {
 
     /** Returns whether this instance leads. */
     boolean check() {
-        boolean leads = (!schedules.isEmpty() || !dropped.isEmpty())
-                && leadership.leading() != null
-                && !leadership.isSuspended();
+        // A schedule keeps its view of the leadership current, also without a thread.
+        boolean leads = !leadership.isSuspended()
+                && !(schedules.isEmpty() && dropped.isEmpty())
+                && (schedules.isEmpty() || names.size() > 1 ? leadership.leading() != null : leadership.leads());
         Reason reason = leads ? reason() : null;
         String obstacle = reason == null ? null : obstacle(reason);
         pending = reason != null && obstacle == null && hasLedLongEnough(reason) ? reason : null;

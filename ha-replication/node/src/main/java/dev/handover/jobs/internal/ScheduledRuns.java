@@ -319,7 +319,8 @@ final class ScheduledRuns implements DueRuns {
 
     /** Lets the next leader read what a check has written. */
     private CompletableFuture<?> stored() {
-        return leadership.within(ScheduleStore.USUAL_WAIT, List.of(written()));
+        CompletableFuture<?> written = written();
+        return written.isDone() ? written : leadership.within(ScheduleStore.USUAL_WAIT, List.of(written));
     }
 
     private synchronized @Nullable Claiming claim() {
