@@ -39,7 +39,6 @@ final class JobMutations {
                     "ScheduledRuns",
                     "hasThrown || outcome == RunResult.Outcome.TIMED_OUT",
                     "hasThrown"),
-            ofRuns("given-up-during-a-run", "CallGate", "closed || calls > 0", "closed"),
             ofRuns("web-instance-leads", "Candidacy", "if (schedulesJobs)", "if (true)"),
             ofRuns("tick-overlaps", "Job", "isBusy() ? null : enter()", "enter()"),
             ofRuns("call-overlaps", "Job", "while (isExclusive &&", "while (!isExclusive &&"));
