@@ -140,7 +140,7 @@ final class CommandCatalog {
             new AdminCommand(
                     "job list",
                     "shows the jobs with their last runs",
-                    "Asks the configuration store only. Successes of a frequent job can be a minute old.",
+                    "Asks the configuration store only. Successes of a frequent job can be ten minutes old.",
                     CLUSTER),
             new AdminCommand(
                     "job run",

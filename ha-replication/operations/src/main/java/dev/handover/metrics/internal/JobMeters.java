@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The meters of jobs in one registry. A node and the starter can both offer a job; the first one counts. */
 public final class JobMeters implements Registration {
-    private static final String PREFIX = "handover.job.";
     private static final long CHECK_SECONDS = 2;
     private static final Object REGISTERING = new Object();
 
@@ -42,39 +41,51 @@ public final class JobMeters implements Registration {
 
     private static final List<Figure> GAUGES = List.of(
             new Figure(
-                    "last.start",
+                    "handover.job.last.start",
                     "seconds",
                     "when the last run began, since 1970",
                     job -> seconds(job.last().start())),
             new Figure(
-                    "last.success",
+                    "handover.job.last.success",
                     "seconds",
                     "when the last successful run ended, since 1970",
                     job -> seconds(job.last().success())),
             new Figure(
-                    "last.duration",
+                    "handover.job.last.duration",
                     "seconds",
                     "how long the last run took",
                     job -> seconds(job.last().duration())),
-            new Figure("next.due", "seconds", "when the next run is due, since 1970", job -> seconds(job.nextDue())),
             new Figure(
-                    "overdue",
+                    "handover.job.next.due",
+                    "seconds",
+                    "when the next run is due, since 1970",
+                    job -> seconds(job.nextDue())),
+            new Figure(
+                    "handover.job.overdue",
                     "seconds",
                     "for how long a run has been due without beginning",
                     job -> seconds(job.overdue())),
             new Figure(
-                    "consecutive.failures",
+                    "handover.job.consecutive.failures",
                     null,
                     "runs that have failed, or were lost or missed, since the last success",
                     JobStatus::consecutiveFailures),
-            new Figure("paused", null, "1 while an operator has paused the job", job -> job.paused() == null ? 0 : 1));
+            new Figure(
+                    "handover.job.paused",
+                    null,
+                    "1 while an operator has paused the job",
+                    job -> job.paused() == null ? 0 : 1));
     private static final List<Figure> COUNTERS = List.of(
             new Figure(
-                    "missed",
+                    "handover.job.missed",
                     "runs",
                     "runs that this instance has given up; several in a row count as one",
                     JobStatus::missed),
-            new Figure("failed", "runs", "runs that have thrown or timed out on this instance", JobStatus::failed));
+            new Figure(
+                    "handover.job.failed",
+                    "runs",
+                    "runs that have thrown or timed out on this instance",
+                    JobStatus::failed));
 
     private final MeterRegistry registry;
     // Guarded by this:
@@ -127,18 +138,17 @@ public final class JobMeters implements Registration {
             }
             List<Meter> added = new ArrayList<>();
             meters.put(tags, added);
-            if (registry.find(PREFIX + "overdue").tags(tags).meter() == null) {
-                GAUGES.forEach(figure -> added.add(Gauge.builder(PREFIX + figure.name, this, self -> figure.of(job))
+            if (registry.find("handover.job.overdue").tags(tags).meter() == null) {
+                GAUGES.forEach(figure -> added.add(Gauge.builder(figure.name, this, self -> figure.of(job))
                         .baseUnit(figure.unit)
                         .description(figure.description)
                         .tags(tags)
                         .register(registry)));
-                COUNTERS.forEach(
-                        figure -> added.add(FunctionCounter.builder(PREFIX + figure.name, this, self -> figure.of(job))
-                                .baseUnit(figure.unit)
-                                .description(figure.description)
-                                .tags(tags)
-                                .register(registry)));
+                COUNTERS.forEach(figure -> added.add(FunctionCounter.builder(figure.name, this, self -> figure.of(job))
+                        .baseUnit(figure.unit)
+                        .description(figure.description)
+                        .tags(tags)
+                        .register(registry)));
             }
         }
         return tags;
@@ -150,7 +160,7 @@ public final class JobMeters implements Registration {
         if (!closed && !meters.containsKey(tags)) {
             meters.put(
                     tags,
-                    List.of(Gauge.builder(PREFIX + "removed", () -> 1)
+                    List.of(Gauge.builder("handover.job.removed", () -> 1)
                             .description("1 for an election that has no leader because its jobs were removed")
                             .tags(tags)
                             .register(registry)));
