@@ -10,7 +10,6 @@ import dev.handover.archive.internal.store.NewestStateStore;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.SnapshotPosition;
-import dev.handover.replication.register.internal.DisposableGroup;
 import dev.handover.replication.storage.SnapshotInfo;
 import java.io.IOException;
 import java.io.InputStream;
@@ -92,23 +91,6 @@ public final class ArchivedState {
             }
         }
         return point == null || point.index() == 0 ? null : new ArchivedState(objects, point, null);
-    }
-
-    /**
-     * Returns the state from which a disposable group continues; null if there is none.
-     *
-     * @param lineage the present history; null if the group has no configuration
-     * @param inherited the beginning of that history that is archived under another lineage
-     */
-    public static @Nullable ArchivedState toContinue(
-            ArchiveSettings archive, GroupId group, @Nullable UUID lineage, DisposableGroup.@Nullable Prefix inherited)
-            throws IOException {
-        ArchivedState own = lineage == null ? null : newest(archive, group, lineage, Long.MAX_VALUE);
-        if (inherited == null || own != null && own.index() >= inherited.index()) {
-            return own;
-        }
-        ArchivedState earlier = newest(archive, group, inherited.lineage(), inherited.index());
-        return earlier != null && (own == null || earlier.index() > own.index()) ? earlier : own;
     }
 
     /** Returns the time of the data in the reason of a restored group's first configuration; null for other reasons. */

@@ -291,7 +291,7 @@ final class RestartAttempt {
         }
         Configuration stored = seen.configuration();
         try {
-            return ArchivedState.toContinue(
+            return ContinuedState.of(
                     place,
                     replica.group(),
                     stored == null ? null : stored.lineage(),

@@ -10,6 +10,7 @@ import dev.handover.archive.internal.database.ReplacedStates;
 import dev.handover.archive.internal.database.WriteThroughRows;
 import dev.handover.archive.internal.restore.HistoryWriter;
 import dev.handover.internal.Environment;
+import dev.handover.replication.internal.disposable.ContinuedState;
 import dev.handover.replication.protocol.Effect;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.SnapshotPosition;
@@ -34,7 +35,7 @@ final class TableState {
         this.group = group;
         this.stored = stored;
         this.register = register;
-        archived = ArchivedState.toContinue(table, group, stored.lineage(), register.archived());
+        archived = ContinuedState.of(table, group, stored.lineage(), register.archived());
     }
 
     /** Returns whether the table lacks entries of its own history, or an archive has a later state in this history. */
