@@ -272,7 +272,11 @@ public final class OpsModel implements AutoCloseable {
      * only if no snapshot was taken in the last minute.
      */
     public CompletableFuture<OpsSnapshot> currentSnapshot() {
-        return ApplicationFutures.of(environment, whenCurrent(POLLS).thenApply(current -> snapshot()));
+        // The time-out also holds while actions of the application block the responders.
+        CompletableFuture<Boolean> waited = environment
+                .timers()
+                .completeOnTimeout(whenCurrent(POLLS), true, POLLS * POLL_MILLIS, TimeUnit.MILLISECONDS);
+        return ApplicationFutures.of(environment, waited.thenApply(current -> snapshot()));
     }
 
     private CompletableFuture<Boolean> whenCurrent(int polls) {

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -107,6 +108,20 @@ class ForwardedActionsTest {
         }
         assertThatThrownBy(() -> flush(access("b", "key"), null)).hasCauseInstanceOf(OutcomeUnknownException.class);
         assertThat(flushes).hasValue(1);
+    }
+
+    @Test
+    void shouldServeThePageWhileActionsOfTheApplicationBlock() {
+        CompletableFuture<CompletionStage<String>> never =
+                cluster.running.get("a").process().newFuture();
+        access("a", "key");
+        cluster.model("a").action(new OpsAction("flush", "cache", List.of(), "empties it"), target -> never.join());
+        for (int i = 0; i < 2; i++) {
+            assertThatThrownBy(() -> flush(access("b", "key"), null)).hasCauseInstanceOf(OutcomeUnknownException.class);
+        }
+        CompletableFuture<OpsSnapshot> page = cluster.model("a").currentSnapshot();
+        cluster.simulator.sleep(Duration.ofSeconds(3));
+        assertThat(page).isCompleted();
     }
 
     @Test
