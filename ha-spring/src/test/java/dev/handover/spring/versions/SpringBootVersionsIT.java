@@ -79,6 +79,8 @@ class SpringBootVersionsIT {
         String both = build.dependencies(STARTER, "spring-boot-starter-actuator");
         String rest = build.dependencies(
                 "ha-spring",
+                "io.micrometer:context-propagation",
+                "org.aspectj:aspectjweaver",
                 "org.springframework:spring-jms",
                 "jakarta.jms:jakarta.jms-api",
                 "org.springframework.kafka:spring-kafka",
