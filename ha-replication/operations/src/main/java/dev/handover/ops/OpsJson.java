@@ -28,6 +28,8 @@ final class OpsJson {
             name("verdict");
             object(() -> verdict(verdict));
         }
+        name("overview");
+        object(() -> snapshot.overview().forEach((table, rows) -> each(table, rows, row -> row.forEach(this::field))));
         each("groups", snapshot.groups(), this::group);
         each("elections", snapshot.elections(), election -> {
             text("name", election.name());
@@ -60,8 +62,6 @@ final class OpsJson {
             texts("targets", action.targets());
             text("help", action.help());
         });
-        name("overview");
-        object(() -> snapshot.overview().forEach((table, rows) -> each(table, rows, row -> row.forEach(this::field))));
     }
 
     private void field(String name, Object value) {
