@@ -66,7 +66,7 @@ record CatalogEntry(
         return holders.getOrDefault(instance, false);
     }
 
-    /** Returns the request, unless it has waited so long that a run would surprise the operator. */
+    /** Returns the request, unless it has expired. A late run would surprise the operator. */
     @Nullable
     JobAction requestAt(Instant now) {
         return request != null && Duration.between(request.time(), now).toHours() < 1 ? request : null;

@@ -76,7 +76,7 @@ final class ScheduledRuns implements DueRuns {
     private final BooleanSupplier isFree;
     // Guarded by this:
     private State state = new Following();
-    /** Of the present term, or of the last one, whose writes may still be under way. */
+    /** Belongs to the present term, or to the last one, whose writes may still be under way. */
     private @Nullable ScheduleStore store;
 
     private @Nullable ScheduleTerm former;
