@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The time after a node's start in which the processor is left to the application's first calls. Work that no caller
- * waits for begins when it is over: half a second after the first group has enough replicas to accept writes, or five
+ * waits for begins when it is over: a second after the first group has enough replicas to accept writes, or five
  * seconds after the start. Any thread.
  */
 final class StartPhase implements Consumer<HaEvent> {
-    private static final long FIRST_CALLS_MILLIS = 500;
+    private static final long FIRST_CALLS_MILLIS = 1000;
     private static final long LONGEST_MILLIS = 5000;
 
     private final Environment environment;

@@ -31,11 +31,11 @@ class StartPhaseTest {
     }
 
     @Test
-    void shouldEndHalfASecondAfterAGroupAcceptsWrites() {
+    void shouldEndASecondAfterAGroupAcceptsWrites() {
         phase.begin();
         groupHas(Redundancy.Level.LAST_COPY);
 
-        assertThat(millisUntilOver()).isBetween(490L, 600L);
+        assertThat(millisUntilOver()).isBetween(990L, 1100L);
     }
 
     @Test
