@@ -8,6 +8,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.internal.replica.Replica;
+import dev.handover.replication.protocol.FollowerStatus;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.transport.Envelope;
 import java.util.ArrayList;
@@ -20,6 +21,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many groups on the same nodes that have nothing to do (R21). */
 @Simulated
@@ -111,6 +114,31 @@ class RestingGroupsTest {
                 runtime.loop().run(() -> settled.complete(replica.driver().settledIndex()));
                 assertThat(settled.get(30, TimeUnit.SECONDS))
                         .isEqualTo(replica.status().lastIndex());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldNotListAFollowerThatEndedWhileTheGroupRested(boolean crashes) throws Exception {
+        start();
+        for (String id : List.of("c", "b")) {
+            awaitRest();
+
+            HaNode ending = nodes.remove(id);
+            if (crashes) {
+                ending.crash();
+            } else {
+                ending.close();
+            }
+
+            for (ReplicatedLog log : logs.get("a")) {
+                Await.until(
+                        log.group() + " reaches only the remaining followers",
+                        () -> log.status().followers().stream()
+                                        .filter(FollowerStatus::reachable)
+                                        .count()
+                                == nodes.size() - 1);
             }
         }
     }

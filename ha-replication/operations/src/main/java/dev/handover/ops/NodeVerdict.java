@@ -210,7 +210,7 @@ final class NodeVerdict implements AutoCloseable {
         ClusterFacts.Stored stored = read == null ? ClusterFacts.Stored.NONE : read.stored();
         Map<GroupId, Configuration> configurations = new TreeMap<>(stored.configurations());
         JobBoard.of(node).removedGroups().forEach(group -> configurations.remove(GroupId.of(group)));
-        List<NodeId> connected = NodeColours.connected(node); // a group at rest does not update its followers
+        List<NodeId> connected = NodeColours.connected(node); // the followers can be a heartbeat behind
         for (GroupId group : node.groups()) {
             GroupStatus status = node.status(group).orElse(null);
             Configuration known = status == null ? null : status.configuration();

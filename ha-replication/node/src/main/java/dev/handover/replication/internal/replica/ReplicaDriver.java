@@ -512,6 +512,9 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
                 leasedCopy.publish(shutdown.ended ? null : core.lease());
             }
             board.indexes(core.lastIndex(), core.commitIndex());
+            if (!ticked) {
+                board.followersAtRest(core);
+            }
             stopping.advance();
         } catch (RuntimeException | Error e) {
             shutdown.defect(e);

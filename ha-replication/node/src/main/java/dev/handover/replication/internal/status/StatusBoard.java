@@ -191,6 +191,11 @@ public final class StatusBoard {
         return false;
     }
 
+    /** Updates the status of the followers in a group that rests, and so gets no ticks. */
+    public void followersAtRest(ReplicaStatus core) {
+        followers = core.followers();
+    }
+
     /** Returns the last published commit index. Any thread. */
     public long commitIndex() {
         return commitIndex;
