@@ -3,23 +3,18 @@ package dev.handover.metrics;
 import dev.handover.Registration;
 import dev.handover.continuity.ErrorBudget;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.NodeEnvironments;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
-/** The meters of a node's error budgets. A timer looks for new budgets, which the application may add at any time. */
+/** The meters of a node's error budgets. */
 final class BudgetMeters {
-    private static final long CHECK_SECONDS = 2;
     private static final Map<HandoverMeter, ToDoubleFunction<ErrorBudget>> GAUGES = Map.of(
             HandoverMeter.BUDGET_TARGET, budget -> budget.target() / 100,
             HandoverMeter.BUDGET_LEFT, ErrorBudget::left,
@@ -27,38 +22,20 @@ final class BudgetMeters {
     private static final Map<String, ToDoubleFunction<ErrorBudget>> OUTCOMES =
             Map.of("good", ErrorBudget::goodEvents, "bad", ErrorBudget::badEvents);
 
-    private final HaNode node;
-    private final MeterRegistry registry;
-    private final Set<String> known = new HashSet<>();
-    private final List<Meter> meters = new ArrayList<>();
-    private boolean closed;
-
-    private BudgetMeters(HaNode node, MeterRegistry registry) {
-        this.node = node;
-        this.registry = registry;
-    }
+    private BudgetMeters() {}
 
     /** Registers the meters until the result is closed. */
     static Registration start(HaNode node, MeterRegistry registry) {
-        BudgetMeters meters = new BudgetMeters(node, registry);
-        meters.registerNewBudgets();
-        Registration timer =
-                NodeEnvironments.of(node).timers().every(CHECK_SECONDS, TimeUnit.SECONDS, meters::registerNewBudgets);
-        return () -> {
-            timer.close();
-            meters.close();
-        };
+        return new LateMeters<>(
+                        () -> node.continuity().budgets(),
+                        ErrorBudget::name,
+                        budget -> register(node, budget, registry))
+                .start(node, registry);
     }
 
-    private synchronized void registerNewBudgets() {
-        for (ErrorBudget budget : node.continuity().budgets()) {
-            if (!closed && known.add(budget.name())) {
-                add(budget, Tags.of("node", node.id().value(), "budget", NamedGauges.label(budget.name())));
-            }
-        }
-    }
-
-    private void add(ErrorBudget budget, Tags tags) {
+    private static List<Meter> register(HaNode node, ErrorBudget budget, MeterRegistry registry) {
+        Tags tags = Tags.of("node", node.id().value(), "budget", NamedGauges.label(budget.name()));
+        List<Meter> meters = new ArrayList<>();
         GAUGES.forEach((meter, value) -> meters.add(Gauge.builder(meter.id(), budget, value)
                 .description(meter.help())
                 .tags(tags)
@@ -68,10 +45,6 @@ final class BudgetMeters {
                 .description(events.help())
                 .tags(tags.and("outcome", outcome))
                 .register(registry)));
-    }
-
-    private synchronized void close() {
-        closed = true;
-        meters.forEach(registry::remove);
+        return meters;
     }
 }
