@@ -99,7 +99,8 @@ final class PrometheusFiles {
                 new Alert(
                         "HandoverNoLeader",
                         "A group has no leader, or a following site hears none. This includes a group whose "
-                                + "nodes have all stopped within the last day, but not a job that a release has removed.",
+                                + "nodes have all stopped within the last day, but not a job that a"
+                                + " release has removed.",
                         // also when no node is left to say so, and whatever another cluster with such a group does
                         "max by (group) (max" + cluster + "(last_over_time(" + leads + "[1d])) * 0 unless max" + cluster
                                 + "(" + leads + " == 1) unless max" + cluster + "(" + name(HandoverMeter.STALLED)

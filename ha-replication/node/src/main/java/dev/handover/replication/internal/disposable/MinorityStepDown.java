@@ -103,7 +103,8 @@ final class MinorityStepDown {
                 failures++;
                 end(nanos);
                 LOG.warn(
-                        "{} keeps the group, because {} have not taken it over. See their logs, and restore connectivity",
+                        "{} keeps the group, because {} have not taken it over. See their logs, and"
+                                + " restore connectivity",
                         replica.label(),
                         larger);
             }
@@ -116,7 +117,8 @@ final class MinorityStepDown {
             attempt = new Attempt(nanos + longWaitNanos(now) + RETRY_NANOS);
             replica.post(new Event.GiveWay(true));
             LOG.warn(
-                    "{} is cut off from {}, which reach each other, and passes the group to them through the database. Restore connectivity",
+                    "{} is cut off from {}, which reach each other, and passes the group to them"
+                            + " through the database. Restore connectivity",
                     replica.label(),
                     larger);
         }

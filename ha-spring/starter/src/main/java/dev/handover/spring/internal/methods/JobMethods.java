@@ -71,7 +71,8 @@ public final class JobMethods implements EmbeddedValueResolverAware {
     public void warnOfConfiguredTasks() {
         if (!unscheduled.isEmpty()) {
             LOG.warn(
-                    "A SchedulingConfigurer has added tasks. Check that they do not call the @LeaderOnly methods {}. {}",
+                    "A SchedulingConfigurer has added tasks. Check that they do not call the"
+                            + " @LeaderOnly methods {}. {}",
                     unscheduled,
                     OWN_SCHEDULES);
         }

@@ -52,7 +52,8 @@ final class JobRecords {
         } catch (NoSuchBeanDefinitionException | UnsupportedOperationException e) {
             LOG.atLevel(plan.needsRecord() ? Level.WARN : Level.DEBUG)
                     .log(
-                            "{} has a schedule of its own on each instance, so a change of the leader can repeat or lose a run."
+                            "{} has a schedule of its own on each instance, so a change of the"
+                                    + " leader can repeat or lose a run."
                                     + " Give the application a configuration store with records (handover.store): {}",
                             job.name(),
                             e.getMessage());

@@ -89,7 +89,8 @@ final class JobTask extends CompletableFuture<@Nullable Void> implements Schedul
         if (definition.schedule == null) {
             LOG.warn(
                     "{} is scheduled once after the start. It runs only if this instance leads at that moment, so a"
-                            + " rolling update skips it. Give it a fixedDelay and let it check whether its work is done, or"
+                            + " rolling update skips it. Give it a fixedDelay and let it check"
+                            + " whether its work is done, or"
                             + " remove @LeaderOnly",
                     definition.method.label());
         }
