@@ -29,35 +29,37 @@ class HeapRiskTest {
 
     @Test
     void shouldFindALeakUntilItsMemoryIsReleased() throws Exception {
-        leak("-XX:+UseG1GC");
+        leak("-XX:+UseG1GC", 1);
     }
 
     @Test
     @Tag(Tier.LONG)
     void shouldFindItWithOtherCollectors() throws Exception {
-        for (String collector : List.of("-XX:+UseSerialGC", "-XX:+UseParallelGC", "-XX:+UseZGC")) {
-            leak(collector);
-        }
+        leak("-XX:+UseSerialGC", 1);
+        leak("-XX:+UseParallelGC", 1);
+        leak("-XX:+UseZGC", 4); // it counts whole pages, so its reports vary by 4 MiB
     }
 
-    private void leak(String collector) throws Exception {
+    /** @param scale multiplies the heap of 128 MiB, and the leak */
+    private void leak(String collector, int scale) throws Exception {
         Path own = Files.createTempDirectory(directory, "node");
-        Child child = Program.of(Program.JAVA, "-XX:TieredStopAtLevel=1", "-Xmx128m", collector)
+        Child child = Program.of(Program.JAVA, "-XX:TieredStopAtLevel=1", "-Xmx" + 128 * scale + "m", collector)
                 .with("-cp", System.getProperty("java.class.path"), Leaking.class.getName(), own.toString())
+                .with(String.valueOf(scale))
                 .start();
         try (child) {
             child.awaitExit(Duration.ofSeconds(90));
         }
+        // The part for old objects has at least two thirds of the heap.
         assertThat(child.output())
                 .as(collector)
                 .contains("steady: []", "released: []", "'jcmd " + child.pid() + " GC.class_histogram'")
                 .containsPattern(
-                        "leaking: \\[warning: heap grows, node a: .* full in about ([34][0-9] hours|[2-5] days)") // the
-                // part for old objects has 85 to 128 MiB
-                .containsPattern("-Xmx2[3-5][0-9]m");
+                        "leaking: \\[warning: heap grows, node a: .* full in about ([34][0-9] hours|[2-5] days)")
+                .containsPattern(scale == 1 ? "-Xmx2[3-5][0-9]m" : "-Xmx" + 256 * scale + "m");
     }
 
-    /** Runs for 33 hours of its clock without a leak, and as long with one of 1 MiB an hour. */
+    /** Runs for 33 hours of its clock without a leak, and as long with one of 1 MiB an hour, times the scale. */
     static final class Leaking {
         private static final List<byte[]> KEPT = new ArrayList<>();
 
@@ -70,7 +72,7 @@ class HeapRiskTest {
                                 .transport(NettyTransport.listen("127.0.0.1", 0))
                                 .dataDirectory(Path.of(arguments[0]))));
                 System.out.println("steady: " + day(nodes, 0));
-                System.out.println("leaking: " + day(nodes, 3 * 64));
+                System.out.println("leaking: " + day(nodes, 3 * 64 * Integer.parseInt(arguments[1])));
                 KEPT.clear();
                 System.gc();
                 System.out.println("released: " + nodes.risks("a", Risk.Kind.HEAP_GROWS));
