@@ -139,6 +139,7 @@ class DisposableSoakIT {
 
     private void check(Map<Fault, Integer> faults) {
         assertThat(pods.lostWrites()).as("lost writes").isEmpty();
+        pods.scaleTo(0);
         Ledger ledger = pods.ledger();
         ledger.checkTokens();
         ledger.checkCounter();

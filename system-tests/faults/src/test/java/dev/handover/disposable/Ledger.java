@@ -110,7 +110,10 @@ final class Ledger {
         }
     }
 
-    /** Checks that no addition was lost or applied twice, and that no read was stale. */
+    /**
+     * Checks that no addition was lost or applied twice, and that no read was stale. The pods must have ended: their
+     * lines are collected one pod after the other, so a read could be included without the addition that it has seen.
+     */
     void checkCounter() {
         List<Entry> calls = entries.stream()
                 .filter(entry -> entry.kind().equals("add") || entry.kind().equals("read"))
