@@ -224,7 +224,7 @@ class GettingStartedIT {
                 assertThat(page(shell.port("9102"))).contains("\"shared\"");
             }
         }
-        assertThat(answers).as("answers that the steps show").isEqualTo(6);
+        assertThat(answers).as("answers that the steps show").isEqualTo(7);
         assertThat(tickets.resolve("data")).as("deleted at the end").doesNotExist();
     }
 
