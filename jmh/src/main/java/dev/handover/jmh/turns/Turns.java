@@ -41,7 +41,7 @@ public final class Turns<W, E extends Entrant<W>> implements AutoCloseable {
 
     public Turns(Report report) {
         this.report = report;
-        Runtime.getRuntime().addShutdownHook(new Thread(this::close, "closes the systems"));
+        Runtime.getRuntime().addShutdownHook(new Thread(this::closeAtExit, "closes the systems"));
     }
 
     /** Starts a system, which stays up until this is closed. */
@@ -187,6 +187,17 @@ public final class Turns<W, E extends Entrant<W>> implements AutoCloseable {
         report.fail(entrant.title() + " could not continue: " + cause);
         entrants.remove(entrant);
         entrant.close();
+    }
+
+    /** Also ends the processes of a system that is still starting, which would slow down the next run. */
+    private void closeAtExit() {
+        try {
+            close();
+        } finally {
+            List<ProcessHandle> children = ProcessHandle.current().children().toList();
+            ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+            children.forEach(child -> child.onExit().join());
+        }
     }
 
     /** Ends the processes of all systems. */
