@@ -114,19 +114,20 @@ class ConnectionTest {
             b.await("connected", a.id);
             a.await("connected", b.id);
             for (int restart = 1; restart <= 5; restart++) {
+                int refusals = (int) a.count("refused");
                 b.close();
-                a.await("disconnected", b.id, restart);
-                a.await("refused", b.id, restart); // several per restart, at least one
+                a.awaitNoConnectionWith(b.id);
+                a.await("refused", b.id, refusals + 1);
                 b = Node.start("b", epoll, port, s -> s);
                 b.dial(a);
-                a.await("connected", b.id, restart + 1);
+                a.awaitConnectionWith(b);
                 b.await("connected", a.id);
                 assertThat(a.send(b, new Goodbye(restart))).isTrue();
                 b.awaitMessages(1);
                 assertThat(b.received().get(0).message()).isEqualTo(new Goodbye(restart));
             }
             b.close();
-            a.await("disconnected", b.id, 6);
+            a.awaitNoConnectionWith(b.id);
             assertAlternating(a.calls());
         }
     }
@@ -267,15 +268,15 @@ class ConnectionTest {
                     a.dial(b, c);
                     c.dial(a, b);
                     b.dial(a, c);
-                    a.await("connected", b.id, life);
-                    c.await("connected", b.id, life);
+                    a.awaitConnectionWith(b);
+                    c.awaitConnectionWith(b);
                     b.await("connected", a.id);
                     b.await("connected", c.id);
                     assertThat(b.send(a, new Goodbye(life))).isTrue();
                     assertThat(b.send(c, new Goodbye(life))).isTrue();
                 } // what was sent right before an orderly close arrives
-                a.await("disconnected", lives.get(0).id, life);
-                c.await("disconnected", lives.get(0).id, life);
+                a.awaitNoConnectionWith(lives.get(0).id);
+                c.awaitNoConnectionWith(lives.get(0).id);
                 a.awaitMessages(life);
                 c.awaitMessages(life);
                 assertThat(a.received().get(life - 1).message()).isEqualTo(new Goodbye(life));

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
 /** A transport with a listener that writes down what it is told. */
@@ -37,6 +38,7 @@ final class Node implements TransportListener, AutoCloseable {
     private final UUID incarnation = UUID.randomUUID();
     private final List<Call> calls = new ArrayList<>();
     private final List<Envelope> received = new ArrayList<>();
+    private final Map<NodeId, UUID> connectedProcesses = new ConcurrentHashMap<>();
     private volatile String cluster = "test";
     private volatile boolean keepMessages = true;
     private volatile CompletableFuture<?> examined = CompletableFuture.completedFuture(null);
@@ -133,6 +135,22 @@ final class Node implements TransportListener, AutoCloseable {
                 .orElse(null);
     }
 
+    /**
+     * Waits for a connection with this incarnation of the peer. Counting calls cannot identify it: after crossed dials,
+     * the second connection of a process that has just closed can still be established for a moment.
+     */
+    void awaitConnectionWith(Node peer) {
+        Await.until(
+                () -> "a connection with " + peer.id + "; " + id + " saw " + calls(),
+                () -> peer.incarnation.equals(connectedProcesses.get(peer.id)));
+    }
+
+    void awaitNoConnectionWith(NodeId peer) {
+        Await.until(
+                () -> "no connection with " + peer + "; " + id + " saw " + calls(),
+                () -> !connectedProcesses.containsKey(peer));
+    }
+
     void awaitMessages(long count) {
         Await.until(
                 () -> count + " messages; " + id + " saw " + messages() + " and " + calls(), () -> messages() >= count);
@@ -169,11 +187,13 @@ final class Node implements TransportListener, AutoCloseable {
     @Override
     public void connected(Hello peer) {
         note("connected", peer.node(), "");
+        connectedProcesses.put(peer.node(), peer.incarnation());
     }
 
     @Override
     public void disconnected(NodeId peer, String reason) {
         note("disconnected", peer, reason);
+        connectedProcesses.remove(peer);
     }
 
     @Override
