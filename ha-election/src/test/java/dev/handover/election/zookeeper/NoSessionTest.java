@@ -16,8 +16,6 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,21 +43,27 @@ class NoSessionTest {
         return server;
     }
 
+    private static LeaderElection election(EmbeddedZooKeeper server, String path) throws IOException {
+        return LeaderElection.builder(server.connectString(), path)
+                .candidate("a")
+                .start();
+    }
+
     @Test
     @Tag(Tier.SYSTEM)
     void shouldNameTheLimitOfConnections() throws Exception {
-        List<LeaderElection> elections = new ArrayList<>();
-        try (EmbeddedZooKeeper server = zooKeeper(2)) {
-            for (int i = 0; i < 3; i++) {
-                elections.add(LeaderElection.builder(server.connectString(), "/jobs/" + i)
-                        .candidate("a")
-                        .start());
+        try (EmbeddedZooKeeper server = zooKeeper(2);
+                LeaderElection first = election(server, "/jobs/first");
+                LeaderElection second = election(server, "/jobs/second")) {
+            // ZooKeeper counts a connection some time after it has accepted it, so simultaneous ones exceed its limit.
+            Await.until("both connections are in use", () -> first.isLeader() && second.isLeader());
+            try (LeaderElection third = election(server, "/jobs/third")) {
+                Await.value(
+                        "the limit is named",
+                        () -> third.current().toString(),
+                        state -> state.contains("raise its maxClientCnxns"));
+                assertThat(third.isLeader()).isFalse();
             }
-            Await.until("the limit is named", () -> elections.stream()
-                    .anyMatch(one -> one.current().toString().contains("raise its maxClientCnxns")));
-            assertThat(elections.stream().filter(LeaderElection::isLeader)).hasSizeLessThanOrEqualTo(2);
-        } finally {
-            elections.forEach(LeaderElection::close);
         }
     }
 
