@@ -79,6 +79,8 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
         namespace = builder.namespace != null && cluster.equals("handover")
                 ? new NamespaceClaim(builder.namespace, builder.namesCluster)
                 : null;
+        paths = Paths.ofCluster(ConnectStrings.chroot(connectString), builder.cluster);
+        // The session starts a thread, so every option must have been checked by now.
         session = new ZooKeeperSession(
                 connectString,
                 builder.sessionTimeout,
@@ -86,7 +88,6 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
                 builder.watchRefreshInterval,
                 builder.tls,
                 access);
-        paths = Paths.ofCluster(ConnectStrings.chroot(connectString), builder.cluster);
         membership = new ZooKeeperMembership(session, paths, instance);
         records = new ZooKeeperRecords(session, paths);
         OpenZnodes.warnOnce(session, paths.root(), access);

@@ -224,11 +224,16 @@ class ZooKeeperConfigurationStoreTest extends ConfigurationStoreContract {
         assertThat(Await.get(store.compareAndSet(GROUP, NOT_EXISTING, configuration(1, A))))
                 .isEqualTo(new CasOutcome.InDoubt("the store is closed"));
         Await.until("the announcement is over", never::isDone);
-        Await.until("no client thread is left", () -> Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.isAlive()
-                        && (thread.getName().equals("handover-zookeeper")
-                                || thread.getName().contains("-SendThread(")
-                                || thread.getName().endsWith("-EventThread"))));
+        Await.value("no client thread is left", this::clientThreads, List::isEmpty);
+    }
+
+    private List<String> clientThreads() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .map(Thread::getName)
+                .filter(name -> name.equals("handover-zookeeper")
+                        || name.contains("-SendThread(")
+                        || name.endsWith("-EventThread"))
+                .toList();
     }
 
     @Test
@@ -303,7 +308,8 @@ class ZooKeeperConfigurationStoreTest extends ConfigurationStoreContract {
     }
 
     @Test
-    void shouldRefuseBadOptions() {
+    void shouldRefuseBadOptionsAndLeaveNoThread() {
+        store.close();
         for (String bad : List.of("", "zk1:", ":2181", "zk1:0", "zk1:65536", "zk1:2181/a,zk2:2181/a", "a:-1")) {
             assertThatThrownBy(() -> ZooKeeperConfigurationStore.connect(bad))
                     .as(bad)
@@ -323,5 +329,6 @@ class ZooKeeperConfigurationStoreTest extends ConfigurationStoreContract {
                         .build())
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("PT0S");
+        Await.value("no client thread is left", this::clientThreads, List::isEmpty);
     }
 }
