@@ -190,8 +190,16 @@ final class Servers implements HostProvider {
             return secure || isServing(socket) ? "" : NOT_SERVING;
         } catch (IOException e) {
             LOG.trace("{} cannot be reached", server, e);
-            return "cannot be reached (" + e.getMessage() + ")";
+            return problemOf(e);
         }
+    }
+
+    /**
+     * Returns the problem that a failed dial shows; empty if the server has accepted the connection and closed it.
+     * {@link ConnectionProbe} reports that once with its remedy, which a finding from here would replace.
+     */
+    static String problemOf(IOException failure) {
+        return StatusAnswer.isClosedAtOnce(failure) ? "" : "cannot be reached (" + failure.getMessage() + ")";
     }
 
     /** Asks the server for its status. Every server tells it by default, and one that does not still answers. */

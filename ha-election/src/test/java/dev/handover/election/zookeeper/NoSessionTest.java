@@ -83,6 +83,13 @@ class NoSessionTest {
     }
 
     @Test
+    void shouldNotReportAServerAtItsLimitAsUnreachable() {
+        assertThat(Servers.problemOf(new SocketException("Broken pipe"))).isEmpty();
+        assertThat(Servers.problemOf(new ConnectException("Connection refused")))
+                .isEqualTo("cannot be reached (Connection refused)");
+    }
+
+    @Test
     @Tag(Tier.SYSTEM)
     void shouldTellOtherPortsFromZooKeeper() throws Exception {
         HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
