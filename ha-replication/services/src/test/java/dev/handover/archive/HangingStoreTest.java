@@ -22,12 +22,16 @@ import dev.handover.replication.TestNodes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.channels.spi.AbstractInterruptibleChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,9 +42,11 @@ import org.slf4j.LoggerFactory;
 @Timeout(60)
 class HangingStoreTest {
     private static final GroupId GROUP = GroupId.of("orders");
+    private static final long LIMIT_NANOS = 50_000_000;
 
     private final MemoryStore store = new MemoryStore();
     private final CountDownLatch back = new CountDownLatch(1);
+    private final AtomicLong hungNanos = new AtomicLong();
     private volatile boolean hangs;
 
     @AfterEach
@@ -54,6 +60,7 @@ class HangingStoreTest {
             boolean done = false;
             begin();
             try {
+                hungNanos.addAndGet(hangs ? LIMIT_NANOS : 0);
                 awaitServer();
                 done = true;
             } finally {
@@ -116,7 +123,7 @@ class HangingStoreTest {
     @Test
     @Tag(Tier.SYSTEM)
     void shouldGiveUpWhatMakesNoProgress() throws Exception {
-        TimeLimitedStore limited = new TimeLimitedStore(Environment.SYSTEM, new Hanging(), "test", 50_000_000);
+        TimeLimitedStore limited = new TimeLimitedStore(withClockOfVolume(), new Hanging(), "test", LIMIT_NANOS);
         assertThat(limited.putIfAbsent("a", new ByteArrayInputStream(new byte[9])))
                 .isTrue();
         hangs = true;
@@ -137,6 +144,21 @@ class HangingStoreTest {
                 .as("what nobody waits for is not stored")
                 .isEqualTo(9);
         assertThat(store.objects).containsOnlyKeys("a");
+    }
+
+    /** Returns real threads with a clock that advances only when an operation hangs, not when the machine is busy. */
+    private Environment withClockOfVolume() {
+        InvocationHandler handler = (proxy, method, arguments) -> {
+            try {
+                return method.getName().equals("nanoTime")
+                        ? hungNanos.get()
+                        : method.invoke(Environment.SYSTEM, arguments);
+            } catch (InvocationTargetException e) {
+                throw e.getCause();
+            }
+        };
+        return (Environment)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Environment.class}, handler);
     }
 
     private static long threads() {
