@@ -7,6 +7,7 @@ import dev.handover.GroupId;
 import dev.handover.Tier;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.ReplicatedLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -64,7 +67,7 @@ class RemediesTest {
         follow(refusalOf("c"), "c");
         cluster.start("c");
         cluster.count(3);
-        assertThat(epoch()).isGreaterThan(before);
+        assertBeginsAbove(before, restored);
 
         before = stopAll();
         startWitnesses();
@@ -74,7 +77,7 @@ class RemediesTest {
         }
         startAll();
         cluster.count(1);
-        assertThat(epoch()).isGreaterThan(before);
+        assertBeginsAbove(before, removed);
     }
 
     @Test
@@ -113,7 +116,7 @@ class RemediesTest {
         follow(recovered, "b");
         startAll();
         cluster.count(4); // the snapshot of c has three commands
-        assertThat(epoch()).isGreaterThan(before);
+        assertBeginsAbove(before, recovered);
     }
 
     private void begin() throws Exception {
@@ -147,19 +150,30 @@ class RemediesTest {
         Ran ran = Await.value(command, () -> cluster.admin(command, options), one -> !one.err()
                 .contains(" runs with "));
         assertThat(ran.code()).as(ran.err()).isEqualTo(Admin.OK);
-        assertThat(ran.err()).contains("Epochs continue at");
         return ran.err();
+    }
+
+    /** Checks the first epoch that a command has announced, and that the group has reached it. */
+    private void assertBeginsAbove(long before, String message) {
+        Matcher first = Pattern.compile("Epochs continue at ([0-9]+)").matcher(message);
+        assertThat(first.find()).as(message).isTrue();
+        assertThat(Long.parseLong(first.group(1))).isGreaterThan(before).isLessThanOrEqualTo(epoch());
     }
 
     private long epoch() {
         return cluster.node("a").status(GROUP).orElseThrow().epoch();
     }
 
-    /** Returns the highest epoch that the stops can have led to. */
+    /** Returns the highest epoch that a node has seen, including those that the stops have caused. */
     private long stopAll() {
-        long epoch = epoch() + 2L * ALL.size();
+        long running = epoch();
+        List<ReplicatedLog> logs = ALL.stream()
+                .map(node -> cluster.node(node).log(GROUP).orElseThrow())
+                .toList();
         cluster.close();
-        return epoch;
+        long last = logs.stream().mapToLong(log -> log.status().epoch()).max().orElseThrow();
+        assertThat(last).as("the epoch of the closed logs").isGreaterThanOrEqualTo(running);
+        return last;
     }
 
     private void startAll() throws IOException {
