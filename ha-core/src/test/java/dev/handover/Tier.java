@@ -24,6 +24,9 @@ public final class Tier {
     /** Runs with {@code -Psystem}: needs more than a JDK, or waits for real timers for seconds. */
     public static final String SYSTEM = "system";
 
+    /** Runs only with {@code -Pextended}: a variant of a behaviour that the gate already tests. */
+    public static final String EXTENDED = "extended";
+
     /** Runs with {@code -Plong}: has fresh seeds, runs for minutes, or has bounds in milliseconds. */
     public static final String LONG = "long";
 
