@@ -523,7 +523,7 @@
             <doclint>all,-missing</doclint>
             <detectOfflineLinks>false</detectOfflineLinks>
             <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
-            <groups> <!-- as the first words of each package-info say, see JavadocGroupsTest -->
+            <groups> <!-- as the first words of each package-info say -->
               <group>
                 <title>Start here</title>
                 <packages>dev.handover:dev.handover.election:dev.handover.election.zookeeper:dev.handover.fencing:dev.handover.guard:dev.handover.jobs:dev.handover.leadership:dev.handover.netty:dev.handover.replication:dev.handover.replication.typed:dev.handover.shared:dev.handover.spring:dev.handover.spring.cache:dev.handover.spring.integration:dev.handover.spring.jackson:dev.handover.spring.session:dev.handover.spring.shedlock:dev.handover.takeover.bluegreen:dev.handover.takeover.partition:dev.handover.testkit</packages>
