@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
@@ -52,7 +51,7 @@ public final class Mutant {
 
     private static String hunt(Mutation mutation, List<String> tests, String hunter, long first, long second)
             throws IOException, ReflectiveOperationException {
-        Path classes = compile(mutation, hunter);
+        Path classes = compile(mutation);
         try (URLClassLoader loader = new SimulatorFirst(classes)) {
             for (String name : tests) {
                 String direct = failing(loader.loadClass("dev.handover.replication." + name));
@@ -113,21 +112,14 @@ public final class Mutant {
         return "";
     }
 
-    private static Path compile(Mutation mutation, String hunter) throws IOException {
-        Path home = Path.of("target", "mutants", hunter, mutation.name()); // hunters run in parallel JVMs
-        Path sources = Files.createDirectories(home.resolve("src"));
-        Path classes = Files.createDirectories(home.resolve("classes"));
-        List<Path> files = new ArrayList<>();
-        try (Stream<Path> originals = Files.walk(mutation.sources())) {
-            for (Path original : originals.filter(Files::isRegularFile).sorted().toList()) {
-                Path name = mutation.sources().relativize(original);
-                String text = Files.readString(original);
-                Path copy = sources.resolve(name);
-                Files.createDirectories(copy.getParent());
-                Files.writeString(copy, name.equals(Path.of(mutation.file())) ? mutation.applyTo(text) : text);
-                files.add(copy);
-            }
-        }
+    /** Compiles only the mutated file, so other files keep the constants that they have inlined. */
+    private static Path compile(Mutation mutation) throws IOException {
+        // A new directory, because classes of an earlier run would hide those of the build.
+        Path home = Files.createDirectories(Path.of("target", "mutants"));
+        Path classes = Files.createTempDirectory(home, mutation.name() + "-");
+        Path original = mutation.sources().resolve(mutation.file());
+        Path source = classes.resolve(original.getFileName());
+        Files.writeString(source, mutation.applyTo(Files.readString(original)));
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         if (compiler == null) {
             throw new IllegalStateException("no Java compiler: run the profile mutation with a JDK");
@@ -146,7 +138,7 @@ public final class Mutant {
                                     "-cp",
                                     System.getProperty("java.class.path")),
                             null,
-                            manager.getJavaFileObjectsFromPaths(files))
+                            manager.getJavaFileObjects(source))
                     .call();
             if (!compiled) {
                 throw new IllegalStateException("mutation " + mutation.name() + " does not compile: " + messages);
