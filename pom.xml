@@ -89,14 +89,18 @@
     <handover.test.tier>first</handover.test.tier>
     <handover.matrix>windows | spring-versions | ensembles | brokers | old-releases</handover.matrix>
     <handover.test.groups/>
-    <handover.other.tiers>system,long,mutation,${handover.matrix}</handover.other.tiers>
+    <handover.outside.gate>extended,long,mutation,${handover.matrix}</handover.outside.gate>
+    <handover.other.tiers>system,${handover.outside.gate}</handover.other.tiers>
+    <handover.system.groups>system | sampled</handover.system.groups>
     <handover.test.excluded>slow,${handover.other.tiers}</handover.test.excluded>
     <handover.it.skip>true</handover.it.skip>
     <handover.it.groups/>
-    <handover.it.excluded>long,${handover.matrix}</handover.it.excluded>
+    <handover.it.excluded>${handover.outside.gate}</handover.it.excluded>
     <handover.test.long>false</handover.test.long>
+    <handover.test.scale>0.1</handover.test.scale>
     <!-- The tiers that need other programs check them in the phase validate. -->
     <handover.prerequisites.phase>none</handover.prerequisites.phase>
+    <handover.prerequisites.options/>
     <skipPrerequisites>false</skipPrerequisites>
     <!-- Leaves out the runnable jars of examples and benchmarks. Only the tiers that do not start them set it. -->
     <handover.pack.skip>false</handover.pack.skip>
@@ -421,6 +425,7 @@
               <handover.soak.seconds>${handover.soak.seconds}</handover.soak.seconds>
               <handover.test.tier>${handover.test.tier}</handover.test.tier>
               <handover.test.long>${handover.test.long}</handover.test.long>
+              <handover.test.scale>${handover.test.scale}</handover.test.scale>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -443,6 +448,7 @@
               <handover.soak.seconds>${handover.soak.seconds}</handover.soak.seconds>
               <handover.test.tier>${handover.test.tier}</handover.test.tier>
               <handover.test.long>${handover.test.long}</handover.test.long>
+              <handover.test.scale>${handover.test.scale}</handover.test.scale>
             </systemPropertyVariables>
           </configuration>
           <executions>
@@ -627,6 +633,7 @@
               <target> <!-- Ant, because the list then is in Maven's last message -->
                 <exec executable="bash" outputproperty="missing" resultproperty="exit.code" logError="false">
                   <arg value="${project.basedir}/system-tests/prerequisites"/>
+                  <arg line="${handover.prerequisites.options}"/>
                 </exec>
                 <fail message="${line.separator}${missing}">
                   <condition>
@@ -707,6 +714,7 @@
       <id>checks</id>
       <properties>
         <handover.test.groups>slow</handover.test.groups>
+        <handover.system.groups>slow | system | sampled</handover.system.groups> <!-- for -Pchecks,system -->
         <handover.test.excluded>${handover.other.tiers}</handover.test.excluded>
         <handover.pack.skip>true</handover.pack.skip>
       </properties>
@@ -866,20 +874,23 @@
       <properties>
         <handover.test.tier>system</handover.test.tier>
         <handover.prerequisites.phase>validate</handover.prerequisites.phase>
-        <handover.test.groups>system | sampled</handover.test.groups>
+        <handover.prerequisites.options>--gate</handover.prerequisites.options>
+        <handover.test.groups>${handover.system.groups}</handover.test.groups>
         <handover.test.forks>${handover.test.jvms}</handover.test.forks>
-        <handover.test.excluded>long,mutation,${handover.matrix}</handover.test.excluded>
+        <handover.test.excluded>${handover.outside.gate}</handover.test.excluded>
         <handover.it.skip>${skipTests}</handover.it.skip>
         <handover.pack.skip>false</handover.pack.skip>
       </properties>
     </profile>
-    <!-- Another name for the profile system. -->
+    <!-- mvn verify -Pextended: the tests with the tag Tier.EXTENDED. -->
     <profile>
       <id>extended</id>
       <properties>
         <handover.test.tier>system</handover.test.tier>
         <handover.prerequisites.phase>validate</handover.prerequisites.phase>
-        <handover.test.groups>system | sampled</handover.test.groups>
+        <handover.test.groups>extended</handover.test.groups>
+        <handover.it.groups>extended</handover.it.groups>
+        <handover.it.excluded>${handover.test.excluded}</handover.it.excluded>
         <handover.test.forks>${handover.test.jvms}</handover.test.forks>
         <handover.test.excluded>long,mutation,${handover.matrix}</handover.test.excluded>
         <handover.it.skip>${skipTests}</handover.it.skip>
@@ -901,7 +912,7 @@
         <handover.pack.skip>false</handover.pack.skip>
       </properties>
     </profile>
-    <!-- mvn verify -Plong: the first tier and the slow tests with fresh seeds, all repetitions, and the tests with the tag Tier.LONG. -->
+    <!-- mvn verify -Plong [-Dhandover.test.scale=N]: fresh seeds, more repetitions, and the tests with the tag Tier.LONG. -->
     <profile>
       <id>long</id>
       <properties>
@@ -910,12 +921,12 @@
         <handover.it.skip>${skipTests}</handover.it.skip>
         <handover.it.groups>long | repeated</handover.it.groups>
         <handover.it.excluded/>
-        <handover.test.groups>long | repeated | sampled | (slow &amp; !system) | none()</handover.test.groups>
+        <handover.test.groups>long | repeated | sampled</handover.test.groups>
         <handover.test.forks>${handover.test.jvms}</handover.test.forks>
         <handover.test.excluded/>
         <handover.test.long>true</handover.test.long>
         <handover.pack.skip>false</handover.pack.skip>
-        <handover.test.processors>-1</handover.test.processors> <!-- some of these tests measure milliseconds -->
+        <handover.test.processors>-1</handover.test.processors> <!-- some of these tests use the default time-outs -->
       </properties>
     </profile>
     <!-- mvn -Pmutation verify -pl :ha-replication-simulation -am: small changes to the code, and a simulation must find every one. -->
@@ -925,6 +936,7 @@
         <handover.test.groups>mutation</handover.test.groups>
         <handover.test.excluded/>
         <handover.test.long>true</handover.test.long>
+        <handover.test.scale>1</handover.test.scale>
         <argLine/>
       </properties>
     </profile>

@@ -122,7 +122,7 @@
     <profile>
       <!-- Runs the tests of the leader proxy again, with the Netty of Spring Boot 3.5.0. All tests:
            -Dnetty-4.1.tests='**/*Test' -->
-      <id>system</id>
+      <id>extended</id>
       <properties>
         <netty-4.1.version>4.1.121.Final</netty-4.1.version>
         <netty-4.1.tests>LeaderProxyTest</netty-4.1.tests>

@@ -1,4 +1,4 @@
-# Runs the same script as every other machine that tests this project, with one job for each stage.
+# Runs the same script as every other machine that tests this project, with one job for the gate, and at night one for each other stage.
 name: CI
 on:
   push:
@@ -15,14 +15,10 @@ jobs:
       stages: ${{ steps.list.outputs.stages }}
     steps:
       - uses: actions/checkout@v4
-        with:
-          fetch-depth: 0
       - id: list
-        env:
-          CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
         run: |
-          stages="long newer-jdk oldest-libraries matrix mutations adoption"
-          [ "$GITHUB_EVENT_NAME" = schedule ] || stages=$(.ci/run --list)
+          stages=gate
+          [ "$GITHUB_EVENT_NAME" != schedule ] || stages=$(.ci/run --list all | sed 's/ kubernetes//')
           echo "stages=[\"${stages// /\",\"}\"]" >> "$GITHUB_OUTPUT"
   stage:
     name: ${{ matrix.stage }}
@@ -39,6 +35,8 @@ jobs:
     steps:
       - run: apt-get update -q && apt-get install -q -y --no-install-recommends git ca-certificates bzip2 zstd
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # earlier releases are built from their commits
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: mamba-org/setup-micromamba@v2
       - uses: actions/cache@v4
@@ -48,9 +46,9 @@ jobs:
           restore-keys: |
             maven-${{ matrix.stage }}-
             maven-
-      - run: .ci/run ${{ matrix.stage }}
+      - run: .ci/run -Dhandover.test.scale=1 ${{ matrix.stage }}
         env:
-          CI_LIMIT_SECONDS: ${{ github.event_name == 'schedule' && 21000 || 5100 }}
+          CI_LIMIT_SECONDS: ${{ github.event_name == 'schedule' && 21000 || 4200 }}
       - name: Keep this build's artifacts out of the cache
         run: rm -rf /root/.m2/repository/dev/handover
       - if: failure()

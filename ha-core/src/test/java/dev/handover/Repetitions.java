@@ -1,7 +1,7 @@
 package dev.handover;
 
 /**
- * How often a test repeats something: a few times in its own tier, and fully with {@code mvn verify -Plong}. A test
+ * How often a test repeats something: a few times in its own tier, and more often with {@code mvn verify -Plong}. A test
  * that calls {@link #of(int, int)} has the tag {@value #TAG}, so that it runs in both.
  */
 public final class Repetitions {
@@ -13,8 +13,21 @@ public final class Repetitions {
 
     private Repetitions() {}
 
+    /**
+     * Returns {@code ordinary} outside the long tier. There it returns {@code all} times the property {@code
+     * handover.test.scale}, but never less than {@code ordinary}.
+     */
     public static int of(int ordinary, int all) {
-        return Boolean.getBoolean("handover.test.long") ? all : ordinary;
+        return Boolean.getBoolean("handover.test.long")
+                ? scaled(ordinary, all, System.getProperty("handover.test.scale", "0.1"))
+                : ordinary;
+    }
+
+    static int scaled(int ordinary, int all, String scale) {
+        if (!scale.matches("\\d+(\\.\\d+)?")) {
+            throw new IllegalArgumentException("handover.test.scale is '" + scale + "'; use a number such as 0.1 or 2");
+        }
+        return Math.max(ordinary, Math.toIntExact(Math.round(all * Double.parseDouble(scale))));
     }
 
     /**

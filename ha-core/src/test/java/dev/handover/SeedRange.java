@@ -14,7 +14,7 @@ public record SeedRange(long offset, long count) {
      * @param property a system property that overrides the number, and starts at the first seed
      * @param sample number of seeds in the first tier
      * @param ordinary number in the first and the system tier together
-     * @param all number in the long tier
+     * @param all number in the long tier, at a scale of 1
      */
     public static SeedRange of(String property, int sample, int ordinary, int all) {
         Long requested = Long.getLong(property);

@@ -11,6 +11,7 @@ package dev.handover;
  *       in the first tier.
  *   <li>{@code handover.test.processors}: processors that they see. The default is eight, because users have more than
  *       the build. With {@code -Plong} it is the real number.
+ *   <li>{@code handover.test.scale}: the factor for seeds and {@link Repetitions} with {@code -Plong}.
  *   <li>{@code handover.test.options}: further options of these JVMs.
  *   <li>{@code junit.jupiter.extensions.autodetection.enabled=true}: each test that waits for 100 ms or more of real
  *       time prints {@code REAL WAIT}. The first tier should have at most 100 of them.
@@ -27,7 +28,7 @@ public final class Tier {
     /** Runs only with {@code -Pextended}: a variant of a behaviour that the gate already tests. */
     public static final String EXTENDED = "extended";
 
-    /** Runs with {@code -Plong}: has fresh seeds, runs for minutes, or has bounds in milliseconds. */
+    /** Runs with {@code -Plong}: runs for minutes. */
     public static final String LONG = "long";
 
     /** Runs only with {@code -Pmatrix}: needs Wine. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.FreePort;
 import dev.handover.ProjectFiles;
-import dev.handover.Tier;
 import dev.handover.harness.Program;
 import java.io.File;
 import java.io.IOException;
@@ -16,12 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the README from its properties to its last command. {@code .ci/try-release} runs the steps before. */
+/** Follows the README from its properties to its last command. {@code .ci/try-release --readme} runs the steps before. */
 @Timeout(300)
 class ReadmeStepsIT {
     private static final String APPLICATION =
@@ -85,12 +83,6 @@ class ReadmeStepsIT {
     }
 
     @Test
-    void shouldCompile() throws IOException {
-        assertThat(compile().resolve("page/Stock.class")).exists();
-    }
-
-    @Test
-    @Tag(Tier.LONG)
     void shouldOpenTheBreakerAndMoveTheJobToGreenAndBack() throws IOException {
         Path classes = compile();
         Files.write(classes.resolve("application.properties"), find("```properties\n(.*?)```"));

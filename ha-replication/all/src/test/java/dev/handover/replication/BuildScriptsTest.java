@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,50 +74,26 @@ class BuildScriptsTest {
         Program.Result result = runCi("checks", "", 1);
 
         assertThat(result.exitCode()).as(result.output()).isEqualTo(1);
-        assertThat(summary(result)).containsSubsequence("checks: FAILED", "first: passed", "system: passed");
+        assertThat(summary(result)).containsSubsequence("build: FAILED", "first: passed", "readme: passed");
+        assertThat(result.output()).contains("mvn verify\n");
     }
 
     @Test
-    void shouldAddTheNightlyStagesWhoseFilesHaveChanged() throws IOException {
-        Program.of("git", "init").in(project).succeed();
-        for (String file : List.of("pom.xml", "examples/src/WindowsIT.java")) {
-            script(file, "");
-            Program.of("git", "add", file).in(project).succeed();
-            Program.of("git", "-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "-m", file)
-                    .in(project)
-                    .succeed();
-        }
+    void shouldRunAllOtherStagesWithTheGivenProperties() throws IOException {
+        Program.Result result = runCi("extended", "", 0, "all", "-Dhandover.test.scale=2");
 
-        assertThat(summary(runCi("matrix", "<failure/>", 0)))
-                .contains("system: passed", "windows: FAILED")
-                .doesNotContain("newer-jdk:", "ensembles");
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        assertThat(summary(result))
+                .contains("extended: passed", "matrix: passed", "mutations: passed", "kubernetes: passed");
+        assertThat(result.output()).containsPattern("mvn verify -Plong .* -Dhandover.test.scale=2");
     }
 
     @Test
-    void shouldRunTheOldReleasesAfterAChangeOfAnyCodecOrDocumentedFormat() throws IOException {
-        String formats = Files.readString(ProjectFiles.ROOT.resolve("docs/internals/formats.md"));
-        List<String> pathspecs = Files.readAllLines(ProjectFiles.ROOT.resolve(".ci/triggers")).stream()
-                .filter(line -> line.startsWith("old-releases "))
-                .flatMap(line -> Stream.of(line.split(" +")).skip(1))
-                .toList();
-        Program.of("git", "init").in(project).succeed();
+    void shouldRefuseAnUnknownStageBeforeItRunsAny() throws IOException {
+        Program.Result result = runCi("system", "", 0, "first", "lnog");
 
-        List<String> codecs = filesMatching(List.of("ha-*/src/main/*.java")).stream()
-                .filter(file -> file.endsWith("Codec.java") || formats.contains(file.replaceAll(".*/|\\.java", "`")))
-                .toList();
-
-        assertThat(codecs).isNotEmpty().isSubsetOf(filesMatching(pathspecs));
-    }
-
-    /** Uses the test's own repository, because the sources need not be a clone. */
-    private List<String> filesMatching(List<String> pathspecs) {
-        return Program.of("git", "--git-dir=" + project.resolve(".git"), "--work-tree=.")
-                .with("ls-files", "--others", "--exclude=target", "--")
-                .with(pathspecs)
-                .in(ProjectFiles.ROOT)
-                .succeed()
-                .lines()
-                .toList();
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.output()).contains("unknown stage 'lnog'", "long").doesNotContain("== Stage");
     }
 
     private static String summary(Program.Result result) {
@@ -137,6 +112,7 @@ class BuildScriptsTest {
                 "bin/mvn",
                 """
                 case "$*" in *-P%s*) outcome='%s' code=%d ;; *) outcome= code=0 ;; esac
+                echo "mvn $*"
                 mkdir -p target/surefire-reports
                 report=target/surefire-reports/TEST-SomeIT.xml
                 echo "<testsuite><testcase classname='SomeIT' name='a' time='7'>$outcome</testcase></testsuite>" > $report
@@ -144,12 +120,11 @@ class BuildScriptsTest {
                 exit $code
                 """
                         .formatted(profile, outcome, exitCode));
-        for (String file : List.of(".ci/run", ".ci/Reports.java", ".ci/triggers")) {
+        for (String file : List.of(".ci/run", ".ci/Reports.java")) {
             Files.copy(ProjectFiles.ROOT.resolve(file), project.resolve(file));
         }
         return Program.of("bash", project.resolve(".ci/run").toString())
                 .with(stages)
-                .env("CI_BASE", "")
                 .firstInPath(project.resolve("bin"))
                 .run();
     }

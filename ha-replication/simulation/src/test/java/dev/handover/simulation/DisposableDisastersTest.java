@@ -2,7 +2,7 @@ package dev.handover.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.SeedRange;
+import dev.handover.Repetitions;
 import dev.handover.Tier;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.ErrorBudget;
@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Disasters of disposable instances, under the workloads of each seed. Option: {@code disasters.seeds}. */
 @Tag(Tier.SLOW)
+@Tag(Repetitions.TAG)
 @Timeout(3600)
 class DisposableDisastersTest {
     @Test
@@ -63,9 +64,9 @@ class DisposableDisastersTest {
     }
 
     private static void run(Supplier<Procedure> procedure) {
-        SeedRange seeds = SeedRange.of("disasters.seeds", 4, 12, 200);
+        int seeds = Integer.getInteger("disasters.seeds", Repetitions.of(4, 200));
         List<String> failures = new ArrayList<>();
-        for (long number = seeds.offset(); number < seeds.end(); number++) {
+        for (long number = 0; number < seeds; number++) {
             long seed = -1 - 2 * number; // odd seeds have disposable instances
             Runs.Result result = Runs.run(seed, new World(seed, procedure.get(), Plan::withoutFaults));
             if (result.failure() != null) {

@@ -4,7 +4,7 @@ import static dev.handover.spring.ResilienceSide.NAME;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
-import dev.handover.SeedRange;
+import dev.handover.Repetitions;
 import dev.handover.Tier;
 import dev.handover.spring.internal.methods.Futures;
 import java.util.ArrayDeque;
@@ -16,15 +16,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Plays the same seeded calls, with generated settings, through {@link Guarded} and Resilience4j's annotations. */
 @Tag(Tier.SLOW)
+@Tag(Repetitions.TAG)
 @Timeout(600)
 class ResilienceParityTest {
-    private static final SeedRange SEEDS = SeedRange.of("handover.guard.seeds", 12, 12, 200);
+    private static final int SEEDS = Integer.getInteger("handover.guard.seeds", Repetitions.of(12, 200));
 
     enum Kind {
         BLOCKING,
@@ -42,7 +44,7 @@ class ResilienceParityTest {
     void shouldHaveTheSameResultsCountsAndStates(Kind kind) throws Exception {
         try (ResilienceSide guarded = new ResilienceSide(true);
                 ResilienceSide annotated = new ResilienceSide(false)) {
-            for (long seed = SEEDS.offset(); seed < SEEDS.end(); seed++) {
+            for (long seed = 0; seed < SEEDS; seed++) {
                 assertThat(play(guarded, kind, seed)).as("seed %d", seed).isEqualTo(play(annotated, kind, seed));
             }
         }
