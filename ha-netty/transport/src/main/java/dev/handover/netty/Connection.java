@@ -387,6 +387,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
         if (dialled == null) {
             phase = Phase.DECISION;
             greet(other.node());
+        } else if (dialled.isConnectedWithProcessOf(this)) {
+            // READY would mean that this node has lost the established connection, which would then be replaced.
+            dialled.dial().succeeded(this);
+            close("this process is connected already");
         } else if (hub.decidesFor(other.node())) {
             dialled.offer(this);
         } else {

@@ -133,11 +133,11 @@ final class Dial {
         }
     }
 
-    /** Stops dialling and resets the pauses, because this connection with the peer is established. */
-    void succeeded(Connection established) {
-        InetSocketAddress dialled = connection == established ? lastDialled : null;
-        stop(established);
-        processAddress.connected(established.greetedHello().incarnation(), established.otherProcess(), dialled);
+    /** Stops dialling and resets the pauses, because this node is connected with this connection's process. */
+    void succeeded(Connection greeted) {
+        InetSocketAddress dialled = connection == greeted ? lastDialled : null;
+        stop(greeted);
+        processAddress.connected(greeted.greetedHello().incarnation(), greeted.otherProcess(), dialled);
         failures = 0;
         lost = false;
     }
@@ -162,7 +162,7 @@ final class Dial {
      */
     void answeredWithoutProof(@Nullable UUID process) {
         if (processAddress.isTakenOver(lastDialled, process)) {
-            hub.refused(peer.id());
+            reportEnd();
         }
     }
 
@@ -256,7 +256,7 @@ final class Dial {
 
     private void refused() {
         if (processAddress.isAt(lastDialled)) {
-            hub.refused(peer.id());
+            reportEnd();
         }
         if (failures >= REFUSALS_TO_EXPLAIN) {
             explainRefusals();
@@ -269,6 +269,13 @@ final class Dial {
             }
         }
         failed();
+    }
+
+    /** Reports the end of the peer's process, unless it is connected: then its announced address is outdated. */
+    private void reportEnd() {
+        if (!peer.hasConnection()) {
+            hub.refused(peer.id());
+        }
     }
 
     /**

@@ -140,6 +140,7 @@ final class Hub {
                 boolean moved = !address.equals(peer.dial().target());
                 peer.dial().target(address);
                 if (moved && isOfAnotherApplication(peer.process())) {
+                    // Groups may still be joined, so only the answer shows whether another process is announced.
                     peer.dial().begin();
                 } else {
                     peer.dialIfAlone();

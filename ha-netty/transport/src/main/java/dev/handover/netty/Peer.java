@@ -62,6 +62,11 @@ final class Peer {
         return current == null ? null : current.hello();
     }
 
+    /** Returns whether the established connection leads to the same process as this handshake. */
+    boolean isConnectedWithProcessOf(Connection handshake) {
+        return current != null && sameProcess(current, handshake);
+    }
+
     /** Dials if there is no connection. */
     void dialIfAlone() {
         if (current == null) {

@@ -61,6 +61,8 @@ import dev.handover.netty.internal.Inquiry;
  *  A → D  READY     only if A has the smaller id; this establishes the connection
  * </pre>
  *
+ * <p>D closes instead of sending READY if it is already connected with the process that has answered.
+ *
  * <p>With a secret, which only clusters in a database have, three frames come first:
  *
  * <pre>

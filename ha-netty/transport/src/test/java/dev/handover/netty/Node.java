@@ -40,6 +40,7 @@ final class Node implements TransportListener, AutoCloseable {
     private final List<Envelope> received = new ArrayList<>();
     private final Map<NodeId, UUID> connectedProcesses = new ConcurrentHashMap<>();
     private volatile String cluster = "test";
+    private volatile List<GroupId> groups = List.of(GROUP);
     private volatile boolean keepMessages = true;
     private volatile CompletableFuture<?> examined = CompletableFuture.completedFuture(null);
     private long messages;
@@ -70,6 +71,12 @@ final class Node implements TransportListener, AutoCloseable {
 
     Node inCluster(String name) {
         cluster = name;
+        return this;
+    }
+
+    /** Names these groups in its greetings from now on. */
+    Node withGroups(GroupId... joined) {
+        groups = List.of(joined);
         return this;
     }
 
@@ -162,7 +169,9 @@ final class Node implements TransportListener, AutoCloseable {
 
     @Override
     public Hello hello() {
-        return new Hello(cluster, id, incarnation, Map.of(GROUP, new Hello.GroupIdentity(replica.logId(), null)));
+        Map<GroupId, Hello.GroupIdentity> identities = new TreeMap<>();
+        groups.forEach(group -> identities.put(group, new Hello.GroupIdentity(replica.logId(), null)));
+        return new Hello(cluster, id, incarnation, identities);
     }
 
     /** Lets the check of greetings wait for this future. */
