@@ -15,6 +15,7 @@ import dev.handover.spring.HandoverAutoConfiguration;
 import dev.handover.spring.HandoverCluster;
 import dev.handover.spring.internal.zookeeper.AvailableZooKeeper;
 import dev.handover.takeover.bluegreen.BlueGreen;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URISyntaxException;
@@ -58,15 +59,20 @@ final class Libraries {
 
     private Libraries() {}
 
-    static List<String> names() {
-        return List.copyOf(CLASSES.keySet());
+    /** Returns one jar for each library, by its name. */
+    static Map<String, Path> jars(Path temporary) throws IOException {
+        Map<String, Path> jars = new LinkedHashMap<>();
+        for (String name : CLASSES.keySet()) {
+            jars.put(name, jar(name, temporary));
+        }
+        return jars;
     }
 
     /**
      * @param temporary takes a jar if the library has several, or is a directory of classes, as before Maven's phase
      *     {@code package}
      */
-    static Path jar(String name, Path temporary) throws IOException {
+    private static Path jar(String name, Path temporary) throws IOException {
         Set<Path> locations = new LinkedHashSet<>();
         for (Class<?> type : CLASSES.get(name)) {
             locations.add(location(type));
@@ -77,8 +83,9 @@ final class Libraries {
         }
         Path jar = temporary.resolve(name + ".jar");
         Set<String> added = new HashSet<>();
-        try (OutputStream out = Files.newOutputStream(jar);
+        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(jar));
                 JarOutputStream entries = new JarOutputStream(out)) {
+            entries.setLevel(0);
             for (Path location : locations) {
                 if (Files.isDirectory(location)) {
                     add(location, entries, added);

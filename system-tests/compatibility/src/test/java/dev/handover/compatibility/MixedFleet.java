@@ -18,34 +18,33 @@ import java.util.zip.ZipFile;
 final class MixedFleet implements AutoCloseable {
     private static final String TODAY = System.getProperty("java.class.path");
 
-    private final Release release;
+    private final Path released;
     private final Path directory;
     private final PostgresServer server;
     private final List<Child> started = new ArrayList<>();
 
     MixedFleet(Release release, Path directory, Path serverDirectory) throws IOException {
-        this.release = release;
+        released = release.jar();
         this.directory = directory;
         server = new PostgresServer(serverDirectory);
     }
 
     Child startReleased(String... settings) throws IOException {
         List<String> classPath = new ArrayList<>();
-        Libraries.names()
-                .forEach(name -> classPath.add(release.file(name + ".jar").toString()));
+        classPath.add(released.toString());
         for (String entry : TODAY.split(File.pathSeparator)) {
             if (!isLibraryOfToday(Path.of(entry))) {
                 classPath.add(entry);
             }
         }
         Child instance = start(String.join(File.pathSeparator, classPath), settings);
-        assertThat(ask(instance, "library")).contains("/released/" + release);
+        assertThat(ask(instance, "library")).contains(released.getFileName().toString());
         return instance;
     }
 
     Child startToday(String... settings) {
         Child instance = start(TODAY, settings);
-        assertThat(ask(instance, "library")).doesNotContain("/released/" + release);
+        assertThat(ask(instance, "library")).doesNotContain(released.getFileName().toString());
         return instance;
     }
 

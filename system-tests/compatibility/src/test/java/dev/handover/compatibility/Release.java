@@ -1,14 +1,15 @@
 package dev.handover.compatibility;
 
+import dev.handover.ProjectFiles;
 import dev.handover.Tier;
+import dev.handover.harness.Program;
 import java.io.IOException;
-import java.net.URISyntaxException;
-import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -19,6 +20,10 @@ import java.util.stream.Stream;
  * @param name of its directory
  */
 record Release(String name) {
+    static final Path MODULE = ProjectFiles.ROOT.resolve("system-tests/compatibility");
+    private static final Path RECORDS = MODULE.resolve("src/test/resources/released");
+
+    private static final String API = "api.txt";
     static final String NAMES = "names.txt";
     static final String PROPERTIES = "properties.txt";
     /** Of the operations port. */
@@ -29,18 +34,22 @@ record Release(String name) {
     /** The first one. Its nodes do not know what later ones do about two processes with one id. */
     static final Release FIRST = new Release("preview-1");
 
-    /** The tag of a system test that runs with the last release, and with the others in the matrix tier. */
+    /** The tag of a system test that runs with the last release, and with all in the matrix tier. */
     static final String EACH = "each-release";
 
-    /** Returns the releases whose nodes and data this tier tests. The matrix tier has all but the last. */
+    /** Returns the releases whose nodes and data this tier tests. */
     static List<Release> tested() throws IOException {
+        return Tier.isMatrix() ? all() : List.of(last());
+    }
+
+    static Release last() throws IOException {
         List<Release> all = all();
-        return Tier.isMatrix() ? all.subList(0, all.size() - 1) : List.of(all.get(all.size() - 1));
+        return all.get(all.size() - 1);
     }
 
     /** All that were recorded, the oldest first. */
     static List<Release> all() throws IOException {
-        try (Stream<Path> directories = Files.list(resource("/released"))) {
+        try (Stream<Path> directories = Files.list(RECORDS)) {
             return directories
                     .filter(Files::isDirectory)
                     .map(directory -> new Release(directory.getFileName().toString()))
@@ -53,16 +62,16 @@ record Release(String name) {
     public static void main(String[] arguments) throws Exception {
         Path target = Files.createDirectories(Path.of(arguments[0]));
         SortedSet<String> names = new TreeSet<>();
-        for (String library : Libraries.names()) {
-            Path jar = Libraries.jar(library, target);
-            Files.copy(jar, target.resolve(library + ".jar"), StandardCopyOption.REPLACE_EXISTING);
+        Map<String, Path> jars = Libraries.jars(target.getParent());
+        for (Path jar : jars.values()) {
             names.addAll(Names.constants(jar));
         }
-        SortedSet<String> properties = Names.properties(Libraries.jar("ha-spring", target));
+        SortedSet<String> properties = Names.properties(jars.get("ha-spring"));
         names.removeAll(properties);
+        Files.writeString(target.resolve(API), new ApiReader(jars).api().changesSince(last().api()));
         Files.write(target.resolve(NAMES), names);
         Files.write(target.resolve(PROPERTIES), properties);
-        Files.write(target.resolve(ROUTES), Names.routes(Libraries.jar("ha-netty", target)));
+        Files.write(target.resolve(ROUTES), Names.routes(jars.get("ha-netty")));
         Files.write(target.resolve(ADMIN), AdminHelp.options());
     }
 
@@ -104,24 +113,42 @@ record Release(String name) {
                 .toList();
     }
 
+    /** Returns the releases from preview 7 on, which record wanted versions, job runs and restores. */
+    static List<Release> withOperations() throws IOException {
+        return withSchedules().stream()
+                .filter(release -> !release.name.equals("preview-6"))
+                .toList();
+    }
+
+    Api api() throws IOException {
+        List<Release> all = all();
+        Api api = Api.empty();
+        for (Release release : all.subList(0, all.indexOf(this) + 1)) {
+            api = api.with(Files.readAllLines(release.file(API)));
+        }
+        return api;
+    }
+
+    /** Returns a jar with all libraries. The first call on a machine builds it, which needs the git history. */
+    Path jar() throws IOException {
+        String commit = Files.readString(file("commit.txt")).strip();
+        List<String> output = build(commit).succeed().lines().toList();
+        return Path.of(output.get(output.size() - 1));
+    }
+
+    static Program build(String commit) {
+        return Program.of("bash", MODULE.resolve("build-release").toString(), commit)
+                .in(ProjectFiles.ROOT)
+                .env("JAVA_HOME", System.getProperty("java.home"))
+                .limit(Duration.ofMinutes(15));
+    }
+
     Path file(String file) {
-        return resource("/released/" + name + "/" + file);
+        return RECORDS.resolve(name).resolve(file);
     }
 
     SortedSet<String> lines(String file) throws IOException {
         return new TreeSet<>(Files.readAllLines(file(file)));
-    }
-
-    private static Path resource(String path) {
-        URL file = Release.class.getResource(path);
-        if (file == null) {
-            throw new IllegalStateException(path + " is missing: run compatibility/record");
-        }
-        try {
-            return Path.of(file.toURI());
-        } catch (URISyntaxException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     @Override

@@ -6,8 +6,6 @@ import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import javax.sql.DataSource;
 
@@ -23,12 +21,8 @@ final class ReleasedLibraries implements AutoCloseable {
     private final URLClassLoader classes;
 
     ReleasedLibraries(Release release) throws IOException {
-        List<URL> jars = new ArrayList<>();
-        for (String library : Libraries.names()) {
-            jars.add(release.file(library + ".jar").toUri().toURL());
-        }
-        jars.add(NodeInstance.class.getProtectionDomain().getCodeSource().getLocation());
-        classes = new URLClassLoader(jars.toArray(URL[]::new), new OtherLibraries());
+        URL tests = NodeInstance.class.getProtectionDomain().getCodeSource().getLocation();
+        classes = new URLClassLoader(new URL[] {release.jar().toUri().toURL(), tests}, new OtherLibraries());
     }
 
     Instance start(String name, String group, String zooKeeper, Path directory, int maxFeatureLevel)

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Spring applications of a release and of today continue each other's schedules, and switch colours together. */
 @Timeout(300)
-@ParameterizedClass(allowZeroInvocations = true) // in the matrix tier, while only the last release has schedules
+@ParameterizedClass
 @MethodSource("dev.handover.compatibility.Release#withSchedules")
 @Tag(Tier.SYSTEM)
 @Tag(Release.EACH)
@@ -48,6 +48,7 @@ class SchedulesAndColoursUpgradeTest {
     }
 
     @Test
+    @Tag(Tier.OLD_RELEASES)
     void shouldContinueSchedulesInARollingUpgradeAndOnTheWayBack() throws IOException {
         Child earlier = fleet.startReleased();
         earlier.awaitLine("run weekly");

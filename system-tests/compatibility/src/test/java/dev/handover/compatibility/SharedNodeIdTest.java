@@ -101,7 +101,7 @@ class SharedNodeIdTest {
 
     /** Nodes of the first release connect to whatever process is announced under the id of a peer. */
     @Test
-    void shouldNotStartBesideAnApplicationOfTheLastReleaseThatWouldBreak() throws Exception {
+    void shouldNotStartBesideAnApplicationOfTheFirstReleaseThatWouldBreak() throws Exception {
         List<Instance> first = startThree("released", "orders");
         try (CountingClient client = new CountingClient(first, 10)) {
             List<Instance> refused = List.of(
@@ -151,7 +151,7 @@ class SharedNodeIdTest {
     /** The first release does not stop itself. */
     @ParameterizedTest
     @ValueSource(strings = {"released", "today"})
-    void shouldNotDisturbTheFirstProcessWithASecondOneOfTheLastRelease(String firstRelease) throws Exception {
+    void shouldNotDisturbTheFirstProcessWithASecondOneOfTheFirstRelease(String firstRelease) throws Exception {
         Instance first = start(firstRelease, "a", "orders");
         first.awaitReady();
         Instance copy = start("released", "a", "orders");

@@ -95,6 +95,7 @@ class StoredDatabaseTest {
     }
 
     @Test
+    @Tag(Tier.OLD_RELEASES)
     void shouldLeadInTurnWithANodeThatWritesThrough() throws Exception {
         try (ReleasedLibraries released = new ReleasedLibraries(release)) {
             running.add(released.startDisposable(database, newHost()));

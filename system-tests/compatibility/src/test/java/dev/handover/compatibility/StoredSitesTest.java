@@ -69,7 +69,7 @@ class StoredSitesTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
+    @Tag(Tier.OLD_RELEASES)
     void shouldLoseNothingInARollingUpgradeOfBothSitesAndOnTheWayBack() throws Exception {
         try (ReleasedLibraries released = new ReleasedLibraries(release);
                 StoredSites sites = new StoredSites(directory)) {

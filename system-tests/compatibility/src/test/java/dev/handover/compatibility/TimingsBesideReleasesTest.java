@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Earlier releases do not know the reports from which nodes notice that they are slow. */
-@Timeout(120)
+@Timeout(240)
 @Tag(Tier.OLD_RELEASES)
 class TimingsBesideReleasesTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);

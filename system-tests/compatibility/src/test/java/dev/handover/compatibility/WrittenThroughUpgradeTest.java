@@ -32,8 +32,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 @Timeout(240)
 @ParameterizedClass
 @MethodSource("dev.handover.compatibility.Release#withWriteThrough")
-@Tag(Tier.SYSTEM)
-@Tag(Release.EACH)
+@Tag(Tier.OLD_RELEASES)
 class WrittenThroughUpgradeTest {
     @Parameter
     Release release;
