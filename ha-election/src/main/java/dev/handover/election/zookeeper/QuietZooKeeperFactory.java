@@ -14,15 +14,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A slow name server delays only the first look-up of a host. Later connections use the last address if there is no
  * answer within 200 ms. Addresses are not resolved to names (PTR records), unless a JAAS login with Kerberos needs
- * that. Handover's own clients behave in the same way.
+ * that. Handover's own clients behave in the same way. ZooKeeper itself looks up the name of this host once in each
+ * process; an entry in {@code /etc/hosts} avoids that wait.
  */
 public final class QuietZooKeeperFactory implements ZookeeperFactory {
     private @Nullable Servers last;
 
     /** Creates a factory for one client. */
-    public QuietZooKeeperFactory() {
-        OwnHostName.isNotLookedUp();
-    }
+    public QuietZooKeeperFactory() {}
 
     @Override
     public ZooKeeper newZooKeeper(String connectString, int sessionTimeout, Watcher watcher, boolean canBeReadOnly)

@@ -74,7 +74,6 @@ final class ZooKeeperSession implements AutoCloseable {
             Duration refreshInterval,
             @Nullable ZooKeeperTls tls,
             ZooKeeperAccess access) {
-        OwnHostName.isNotLookedUp();
         this.connectString = connectString;
         this.operationTimeout = operationTimeout;
         this.tls = tls;
