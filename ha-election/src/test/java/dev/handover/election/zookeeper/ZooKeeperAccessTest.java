@@ -186,12 +186,34 @@ class ZooKeeperAccessTest {
     void shouldNeedOnlyThePublicInterfaceOfAClientWithAnOpenAccessList() throws Exception {
         try (CuratorFramework client = curator().build()) {
             client.start();
-            CuratorFramework opaque = (CuratorFramework) Proxy.newProxyInstance(
-                    getClass().getClassLoader(),
-                    new Class<?>[] {CuratorFramework.class},
-                    (proxy, method, arguments) -> method.invoke(client, arguments));
-            boot(ZooKeeperConfigurationStore.builder(opaque).cluster("opaque"));
+            boot(ZooKeeperConfigurationStore.builder(opaque(client)).cluster("opaque"));
         }
+    }
+
+    @Test
+    void shouldRefuseAClientThatHidesTheCredentialsForItsAccessList() {
+        try (CuratorFramework client = curator()
+                .authorization(ORDERS.credentials())
+                .aclProvider(new DefaultACLProvider() {
+                    @Override
+                    public List<ACL> getAclForPath(String path) {
+                        return ORDERS.acl();
+                    }
+                })
+                .build()) {
+            client.start();
+            assertThatThrownBy(ZooKeeperConfigurationStore.builder(opaque(client))::build)
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContainingAll("cannot copy", "set access(ZooKeeperAccess)");
+        }
+    }
+
+    /** Returns a view that has none of Curator's fields. */
+    private static CuratorFramework opaque(CuratorFramework client) {
+        return (CuratorFramework) Proxy.newProxyInstance(
+                CuratorFramework.class.getClassLoader(),
+                new Class<?>[] {CuratorFramework.class},
+                (proxy, method, arguments) -> method.invoke(client, arguments));
     }
 
     private static void boot(ZooKeeperConfigurationStore.Builder builder) throws Exception {
