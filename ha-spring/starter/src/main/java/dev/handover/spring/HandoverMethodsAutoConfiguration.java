@@ -5,6 +5,7 @@ import dev.handover.spring.internal.actuator.Boot4Health;
 import dev.handover.spring.internal.actuator.ElectionHealth;
 import dev.handover.spring.internal.consumers.Consumers;
 import dev.handover.spring.internal.consumers.RegistryAdvice;
+import dev.handover.spring.internal.fields.SpringField;
 import dev.handover.spring.internal.lifecycle.InstanceColour;
 import dev.handover.spring.internal.lifecycle.NodeElections;
 import dev.handover.spring.internal.methods.AnnotationAdvice;
@@ -38,6 +39,7 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.Ordered;
@@ -52,6 +54,7 @@ import org.springframework.core.env.Environment;
  */
 @AutoConfiguration(after = HandoverAutoConfiguration.class)
 @Import(MethodProtectionInitializer.Registrar.class)
+@ImportRuntimeHints(SpringField.Hints.class)
 public final class HandoverMethodsAutoConfiguration {
     /** Called by Spring. */
     public HandoverMethodsAutoConfiguration() {}

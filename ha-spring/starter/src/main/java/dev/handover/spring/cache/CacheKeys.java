@@ -1,5 +1,6 @@
 package dev.handover.spring.cache;
 
+import dev.handover.spring.internal.fields.SpringField;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -276,7 +277,12 @@ final class CacheKeys {
             }
         }
         List<Field> fields = new ArrayList<>();
-        if (base != null && !PRINTED.contains(base)) {
+        if (base != null && OF_SPRING.contains(base.getName())) {
+            fields.addAll(SpringField.ofCacheKey(base));
+            if (fields.isEmpty()) { // all keys of this class would have the same text
+                return new Shape(null, fields, comparer);
+            }
+        } else if (base != null && !PRINTED.contains(base)) {
             ReflectionUtils.doWithFields(
                     base, fields::add, field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0);
         }

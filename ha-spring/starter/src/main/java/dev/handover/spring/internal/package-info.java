@@ -3,6 +3,7 @@
  * only parts that come before it, so read them in this order:
  *
  * <ol>
+ *   <li>{@code fields}: reads settings of Spring that have no public getter
  *   <li>{@code properties}: binds and checks the properties
  *   <li>{@code connection}: TLS, the database, and the connection of a rehearsal
  *   <li>{@code observation}: observations and traces of commands and failovers

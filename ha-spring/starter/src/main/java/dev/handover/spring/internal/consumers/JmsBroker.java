@@ -1,6 +1,7 @@
 package dev.handover.spring.internal.consumers;
 
 import dev.handover.logging.Loggers;
+import dev.handover.spring.internal.fields.SpringField;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -91,12 +92,10 @@ final class JmsBroker implements Broker {
             this.target = target;
             this.limit = limit;
             cacheLevel = target.getCacheLevel();
-            DirectFieldAccessor fields = new DirectFieldAccessor(target); // there is no public getter
-            if (fields.isReadableProperty("receiveTimeout")
-                    && fields.getPropertyValue("receiveTimeout") instanceof Long millis
-                    && (millis == 0 || millis > 1000)) {
-                target.setReceiveTimeout(1000); // a stop waits for the present receive
-            }
+            SpringField.JMS_RECEIVE_MILLIS
+                    .read(target)
+                    .filter(millis -> millis == 0 || millis > 1000)
+                    .ifPresent(millis -> target.setReceiveTimeout(1000)); // a stop waits for the present receive
         }
 
         @Override

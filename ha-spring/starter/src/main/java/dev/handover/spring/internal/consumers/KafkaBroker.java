@@ -1,11 +1,11 @@
 package dev.handover.spring.internal.consumers;
 
+import dev.handover.spring.internal.fields.SpringField;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.aopalliance.aop.Advice;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.kafka.annotation.KafkaHandler;
@@ -49,9 +49,7 @@ final class KafkaBroker implements Broker {
 
     @Override
     public boolean startsEveryLateContainer(Object registry) {
-        DirectFieldAccessor fields = new DirectFieldAccessor(registry); // there is no getter
-        String name = "alwaysStartAfterRefresh";
-        return fields.isReadableProperty(name) && Boolean.TRUE.equals(fields.getPropertyValue(name));
+        return SpringField.KAFKA_ALWAYS_STARTS.read(registry).orElse(false);
     }
 
     @Override

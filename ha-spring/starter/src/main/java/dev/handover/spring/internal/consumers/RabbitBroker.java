@@ -1,5 +1,6 @@
 package dev.handover.spring.internal.consumers;
 
+import dev.handover.spring.internal.fields.SpringField;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +19,6 @@ import org.springframework.amqp.rabbit.listener.MultiMethodRabbitListenerEndpoin
 import org.springframework.amqp.rabbit.listener.RabbitListenerEndpoint;
 import org.springframework.amqp.rabbit.listener.RabbitListenerEndpointRegistry;
 import org.springframework.amqp.rabbit.listener.SimpleMessageListenerContainer;
-import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
@@ -74,11 +74,9 @@ final class RabbitBroker implements Broker {
     @Override
     public Container control(SmartLifecycle container, Duration limit) {
         AbstractMessageListenerContainer target = (AbstractMessageListenerContainer) container;
-        DirectFieldAccessor fields = new DirectFieldAccessor(target); // there is no public getter
-        if (fields.isReadableProperty("shutdownTimeout")
-                && fields.getPropertyValue("shutdownTimeout") instanceof Long millis) {
-            target.setShutdownTimeout(Math.max(millis, limit.toMillis())); // the listener is interrupted after it
-        }
+        SpringField.RABBIT_SHUTDOWN_MILLIS // the listener is interrupted after it
+                .read(target)
+                .ifPresent(millis -> target.setShutdownTimeout(Math.max(millis, limit.toMillis())));
         return target.getAcknowledgeMode().isAutoAck() ? new Draining(target, limit) : new Requeuing(target, limit);
     }
 

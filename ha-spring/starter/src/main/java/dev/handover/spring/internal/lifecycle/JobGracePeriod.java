@@ -1,17 +1,19 @@
 package dev.handover.spring.internal.lifecycle;
 
-import java.lang.reflect.Field;
+import dev.handover.spring.internal.fields.SpringField;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.TaskScheduler;
-import org.springframework.util.ReflectionUtils;
+import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
 /** Finds out how long the application lets a job go on at a stop, before it is interrupted. */
 final class JobGracePeriod {
@@ -21,8 +23,6 @@ final class JobGracePeriod {
 
     private static final List<String> AWAITS = List.of(
             "spring.task.scheduling.shutdown.await-termination", "spring.task.execution.shutdown.await-termination");
-    /** Spring's schedulers have only setters for these times, which are in milliseconds. */
-    private static final List<String> FIELDS = List.of("awaitTerminationMillis", "taskTerminationTimeout");
 
     private JobGracePeriod() {}
 
@@ -46,17 +46,20 @@ final class JobGracePeriod {
         List<Object> runners = new ArrayList<>(
                 context.getBeansOfType(TaskScheduler.class, false, false).values());
         runners.addAll(context.getBeansOfType(Executor.class, false, false).values());
-        for (Object scheduler : runners) {
-            for (String name : FIELDS) {
-                Field field = ReflectionUtils.findField(scheduler.getClass(), name, long.class);
-                if (field != null
-                        && field.trySetAccessible()
-                        && ReflectionUtils.getField(field, scheduler) instanceof Long millis
-                        && millis > 0) {
-                    set.add(Duration.ofMillis(Math.min(millis, Integer.MAX_VALUE)));
-                }
-            }
+        for (Object runner : runners) {
+            terminationMillis(runner)
+                    .filter(millis -> millis > 0)
+                    .ifPresent(millis -> set.add(Duration.ofMillis(Math.min(millis, Integer.MAX_VALUE))));
         }
         return set.isEmpty() ? Objects.requireNonNullElse(phase, DEFAULT_DRAIN_TIMEOUT) : Collections.max(set);
+    }
+
+    private static Optional<Long> terminationMillis(Object runner) {
+        if (runner instanceof ExecutorConfigurationSupport) {
+            return SpringField.POOL_TERMINATION_MILLIS.read(runner);
+        }
+        return runner instanceof SimpleAsyncTaskExecutor
+                ? SpringField.TASK_TERMINATION_MILLIS.read(runner)
+                : Optional.empty();
     }
 }
