@@ -11,15 +11,19 @@ import dev.handover.NotLeaderException;
 import dev.handover.Tier;
 import dev.handover.replication.HaNode;
 import dev.handover.spring.LeaderOnly;
+import dev.handover.spring.internal.fields.SpringField;
 import dev.handover.spring.internal.lifecycle.NodeElections;
 import dev.handover.spring.internal.observation.LogObservations;
 import dev.handover.spring.internal.properties.HandoverProperties;
 import jakarta.jms.ConnectionFactory;
+import jakarta.jms.ExceptionListener;
+import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageListener;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.RuntimeBeanReference;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
@@ -38,6 +43,7 @@ import org.springframework.jms.config.JmsListenerEndpointRegistry;
 import org.springframework.jms.config.SimpleJmsListenerContainerFactory;
 import org.springframework.jms.config.SimpleJmsListenerEndpoint;
 import org.springframework.jms.listener.DefaultMessageListenerContainer;
+import org.springframework.jms.listener.SimpleMessageListenerContainer;
 
 @Tag(Tier.SYSTEM)
 class JmsTest extends BrokerContract {
@@ -111,6 +117,43 @@ class JmsTest extends BrokerContract {
                 a.awaitHandled("message " + round);
             }
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+    void shouldRestartASimpleContainerAndKeepItsSettings(boolean recovers, boolean cachesSessions) {
+        List<JMSException> failures = new CopyOnWriteArrayList<>();
+        ExceptionListener onFailure = failures::add;
+        SimpleMessageListenerContainer simple = new SimpleMessageListenerContainer();
+        simple.setDestinationName(queue);
+        simple.setAutoStartup(false);
+        simple.setRecoverOnException(recovers);
+        simple.setExceptionListener(onFailure);
+        simple.setupMessageListener((MessageListener) message -> a.handle("message " + a.handled.size()));
+        a.coloured(broker, queue)
+                .withPropertyValues("spring.jms.cache.enabled=" + cachesSessions)
+                .withBean("simple", SimpleMessageListenerContainer.class, () -> simple, bean -> bean.getPropertyValues()
+                        .add("connectionFactory", new RuntimeBeanReference(ConnectionFactory.class)))
+                .run(context -> {
+                    a.setLive(true);
+                    send("stopped");
+                    b.plain(broker, queue).withBean(Prices.class).run(other -> b.awaitHandled("stopped"));
+                    simple.start();
+                    send("own");
+                    a.awaitHandled("message 0");
+
+                    a.setLive(false);
+                    send("held");
+                    b.plain(broker, queue).withBean(Prices.class).run(other -> b.awaitHandled("held"));
+                    a.setLive(true);
+                    send("own");
+                    a.awaitHandled("message 1");
+
+                    assertThat(failures).isEmpty();
+                    assertThat(simple.getExceptionListener()).isSameAs(onFailure);
+                    assertThat(simple.getConnectionFactory()).isSameAs(context.getBean(ConnectionFactory.class));
+                    assertThat(SpringField.JMS_RECOVERS.read(simple)).contains(recovers);
+                });
     }
 
     static class Single {

@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.jms.config.JmsListenerEndpoint;
 import org.springframework.jms.config.JmsListenerEndpointRegistry;
@@ -167,7 +166,7 @@ final class JmsBroker implements Broker {
         void hold() {
             super.hold();
             target.shutdown(); // closing a consumer waits for its listener
-            new DirectFieldAccessor(target).setPropertyValue("consumers", null); // otherwise a start creates none
+            ClosedConsumers.discard(target); // otherwise a start creates none
             target.initialize();
         }
     }
