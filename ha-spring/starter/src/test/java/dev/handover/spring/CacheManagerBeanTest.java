@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -27,8 +28,11 @@ import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.cache.interceptor.CacheAspectSupport;
+import org.springframework.cache.interceptor.CacheOperationSource;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.cache.support.NoOpCacheManager;
+import org.springframework.context.annotation.Bean;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -155,6 +159,26 @@ class CacheManagerBeanTest {
             assertThat(catalog.offer(2).orElseThrow().lines()).containsValue(List.of("new"));
             assertThat(catalog.names(3).blockLast()).isEqualTo("fits");
             assertThat(catalog.names(4).blockLast()).isEqualTo("new");
+        });
+    }
+
+    static class WarmUp {
+        @Bean
+        SmartInitializingSingleton firstCall(Catalog catalog) {
+            return () -> catalog.price("tea", 1);
+        }
+    }
+
+    @Test
+    void shouldCheckTheValuesOfAMethodThatWasCalledDuringTheStart() {
+        runner.withPropertyValues(ON).withUserConfiguration(WarmUp.class).run(context -> {
+            Cache cache = context.getBean(CacheManager.class).getCache("prices");
+            assertThat(cache.get(new SimpleKey("tea", 1), Integer.class)).isOne();
+            cache.put(new SimpleKey("tea", 1), "text");
+
+            assertThat(context.getBean(Catalog.class).price("tea", 1)).isEqualTo(2);
+            assertThat(context.getBean(CacheAspectSupport.class).getCacheOperationSource())
+                    .isSameAs(context.getBean(CacheOperationSource.class));
         });
     }
 }

@@ -3,7 +3,7 @@ package dev.handover.spring.internal.cache;
 import dev.handover.logging.Loggers;
 import dev.handover.shared.SharedState;
 import dev.handover.spring.cache.SharedCacheManager;
-import dev.handover.spring.internal.cachetypes.TypedCacheResolver;
+import dev.handover.spring.internal.cachetypes.ResolverInstaller;
 import dev.handover.spring.internal.properties.CacheProperties;
 import dev.handover.spring.internal.properties.ConditionalOnSetting;
 import dev.handover.spring.internal.properties.Settings;
@@ -92,14 +92,8 @@ public final class SharedCacheAutoConfiguration {
     /** Also serves a manager that the application declares. */
     @Bean
     @ConditionalOnBean(CacheAspectSupport.class)
-    SmartInitializingSingleton handoverCacheTypes(ListableBeanFactory beans) {
-        return () -> {
-            if (has(beans, SharedCacheManager.class)) {
-                beans.getBeansOfType(CacheAspectSupport.class, false, false)
-                        .values()
-                        .forEach(TypedCacheResolver::install);
-            }
-        };
+    static ResolverInstaller handoverCacheTypes(ListableBeanFactory beans) {
+        return new ResolverInstaller(beans, () -> has(beans, SharedCacheManager.class));
     }
 
     /** Otherwise each instance would have a cache of its own, although the property promises a shared one. */

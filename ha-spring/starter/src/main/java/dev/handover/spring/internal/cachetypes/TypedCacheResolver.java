@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,10 +16,9 @@ import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.core.MethodClassKey;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
-import org.springframework.util.ReflectionUtils;
 
 /** Passes the result type of each cached method to its caches, which Spring does not do. */
-public final class TypedCacheResolver implements CacheResolver {
+final class TypedCacheResolver implements CacheResolver {
     private final CacheResolver resolver;
     private final Map<MethodClassKey, DeclaredType> types = new ConcurrentHashMap<>();
 
@@ -28,14 +26,11 @@ public final class TypedCacheResolver implements CacheResolver {
         this.resolver = resolver;
     }
 
-    /** Wraps the default resolver, once all singletons exist. */
-    public static void install(CacheAspectSupport aspect) {
-        aspect.afterSingletonsInstantiated();
-        aspect.setCacheResolver(new TypedCacheResolver(Objects.requireNonNull(aspect.getCacheResolver())));
-        // A method that another bean has already called would keep the former resolver.
-        Method forget = ReflectionUtils.findMethod(CacheAspectSupport.class, "clearMetadataCache");
-        if (forget != null && forget.trySetAccessible()) {
-            ReflectionUtils.invokeMethod(forget, aspect);
+    /** Wraps the default resolver, unless there is none yet or it is already wrapped. */
+    static void install(CacheAspectSupport aspect) {
+        CacheResolver present = aspect.getCacheResolver();
+        if (present != null && !(present instanceof TypedCacheResolver)) {
+            aspect.setCacheResolver(new TypedCacheResolver(present));
         }
     }
 
