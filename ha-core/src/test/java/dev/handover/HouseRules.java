@@ -126,6 +126,9 @@ public final class HouseRules {
         assertThat(CommonPool.usesIn(classes))
                 .as("uses of the JDK's common pool, which the application may block; use Timers or an executor")
                 .isEmpty();
+        assertThat(PrivateAccess.usesIn(classes))
+                .as("access to members that are not public; use the library's public API")
+                .isEmpty();
         checkPackageCircles(classes);
         checkEqualityOfRecords(classes);
         assertThat(FileCircles.largerThan(LARGEST_CIRCLE, classes))

@@ -85,6 +85,7 @@ class SpringBootVersionsIT {
                 "jakarta.jms:jakarta.jms-api",
                 "org.springframework.kafka:spring-kafka",
                 "org.springframework.amqp:spring-rabbit",
+                "org.springframework.data:spring-data-commons",
                 "org.springframework.security:spring-security-web",
                 "io.micrometer:micrometer-registry-prometheus");
         build.add("job", TOO_OLD, job);
@@ -142,6 +143,14 @@ class SpringBootVersionsIT {
                     .contains("MalformedParameterizedTypeException");
         }
         assertThat(problems).isEmpty();
+    }
+
+    @ParameterizedTest
+    @FieldSource("VERSIONS")
+    void shouldReadThePrivateFieldsOfSpring(String boot) throws IOException {
+        assertThat(application("everything", boot, "PrivateFields").succeed())
+                .contains("all fields were read")
+                .doesNotContain("WARN dev.handover");
     }
 
     @Test
