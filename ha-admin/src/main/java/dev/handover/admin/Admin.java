@@ -22,13 +22,10 @@ final class Admin {
     private final PrintStream out;
     private final PrintStream err;
     private final Map<String, String> variables;
+    private final Host host;
 
-    /** Creates the tool without environment variables, and so without the user's file of settings. */
-    Admin(BufferedReader in, PrintStream out, PrintStream err) {
-        this(in, out, err, Map.of());
-    }
-
-    Admin(BufferedReader in, PrintStream out, PrintStream err, Map<String, String> variables) {
+    Admin(BufferedReader in, PrintStream out, PrintStream err, Map<String, String> variables, Host host) {
+        this.host = host;
         this.variables = variables;
         this.in = in;
         this.out = out;
@@ -42,7 +39,7 @@ final class Admin {
         String message;
         Arguments arguments = null;
         try {
-            arguments = new Arguments(commandLine);
+            arguments = new Arguments(commandLine, host);
             return command(arguments, output).number();
         } catch (IllegalArgumentException e) {
             code = ExitCode.WRONG_ARGUMENTS;

@@ -13,6 +13,6 @@ public final class AdminMain {
     public static void main(String[] arguments) {
         System.setProperty("picocli.converters.excludes", ".*"); // all options are text; the others take time to load
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()));
-        System.exit(new Admin(in, System.out, System.err, System.getenv()).run(List.of(arguments)));
+        System.exit(new Admin(in, System.out, System.err, System.getenv(), new SystemHost()).run(List.of(arguments)));
     }
 }

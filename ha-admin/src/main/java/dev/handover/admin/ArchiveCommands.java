@@ -13,6 +13,7 @@ import dev.handover.archive.RestoreResult;
 import dev.handover.archive.internal.database.ReplacedStates;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.StoreDescription;
+import dev.handover.internal.Environment;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -103,7 +104,7 @@ final class ArchiveCommands {
             List<CommandResult> reports = new ArrayList<>();
             ExitCode code = ExitCode.DONE;
             for (GroupId group : groups(store)) {
-                ArchiveProgress progress = new ArchiveProgress("verified", output);
+                ArchiveProgress progress = new ArchiveProgress("verified", output, arguments.host().environment());
                 ArchiveVerification.Report report =
                         ArchiveVerification.verify(store, Archives.keys(arguments), group, progress);
                 if (!report.problems().isEmpty()) {
@@ -154,7 +155,7 @@ final class ArchiveCommands {
             return new TableRestoreCommand(arguments, output, in).restore();
         }
         GroupId group = GroupId.of(arguments.required("--group"));
-        Path directory = Path.of(arguments.required("--to"));
+        Path directory = arguments.host().path(arguments.required("--to"));
         if (arguments.has(Database.OPTION)) {
             Database.cluster(arguments); // a recovery does not guess it
         }
@@ -180,7 +181,7 @@ final class ArchiveCommands {
             if (isWarned || plan.replaced().isPresent()) { // otherwise no copy is known that could have more
                 confirm(plan, store.description());
             }
-            RestoreResult result = plan.carryOut(directory, new ArchiveProgress("restored", output));
+            RestoreResult result = plan.carryOut(directory, new ArchiveProgress("restored", output, arguments.host().environment()));
             output.print(Store.describe(group, result.configuration())
                     .with("node", result.node())
                     .with("dataDirectory", result.dataDirectory().toAbsolutePath())
@@ -244,7 +245,7 @@ final class ArchiveCommands {
         if (at == null) {
             return restore;
         }
-        return at.matches("[0-9]{1,18}") ? restore.toIndex(Long.parseLong(at)) : restore.toTime(time(at));
+        return at.matches("[0-9]{1,18}") ? restore.toIndex(Long.parseLong(at)) : restore.toTime(time(at, arguments.host().environment()));
     }
 
     static UUID lineage(String text) {
@@ -257,11 +258,11 @@ final class ArchiveCommands {
     }
 
     /** Parses a time in ISO 8601 or in the form of the operations page, such as 2026-12-01 10:15:00 UTC. */
-    static Instant time(String text) {
+    static Instant time(String text, Environment environment) {
         String iso = text.strip().replaceFirst("(?<=[0-9]) +(?=[0-9])", "T").replaceFirst(" *(UTC|GMT)$", "Z");
         try {
             Instant time = OffsetDateTime.parse(iso).toInstant();
-            if (time.isAfter(Instant.now())) {
+            if (time.isAfter(environment.now())) {
                 throw new IllegalArgumentException(
                         "--at '" + text + "' is in the future; leave it out to restore the newest state");
             }

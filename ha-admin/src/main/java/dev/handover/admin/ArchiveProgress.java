@@ -1,6 +1,7 @@
 package dev.handover.admin;
 
 import dev.handover.archive.RestoreProgress;
+import dev.handover.internal.Environment;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -11,7 +12,8 @@ final class ArchiveProgress implements Consumer<RestoreProgress> {
 
     private final String done;
     private final Output output;
-    private long saidNanos = System.nanoTime();
+    private final Environment environment;
+    private long saidNanos;
     private boolean complete;
 
     /**
@@ -19,14 +21,16 @@ final class ArchiveProgress implements Consumer<RestoreProgress> {
      *
      * @param done what was done with the part that has been read, such as "verified"
      */
-    ArchiveProgress(String done, Output output) {
+    ArchiveProgress(String done, Output output, Environment environment) {
         this.done = done;
         this.output = output;
+        this.environment = environment;
+        saidNanos = environment.nanoTime();
     }
 
     @Override
     public void accept(RestoreProgress progress) {
-        long now = System.nanoTime();
+        long now = environment.nanoTime();
         long total = progress.totalBytes();
         boolean isAll = progress.bytes() == total && Duration.ZERO.equals(progress.remaining());
         if (total == 0 || complete || !isAll && now - saidNanos < EVERY_NANOS) {

@@ -2,14 +2,12 @@ package dev.handover.admin;
 
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.ArchiveStores;
 import dev.handover.archive.internal.database.ReplacedStates;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Profile;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.io.internal.TextFiles;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,7 +48,7 @@ final class Archives {
             return new ReplacedStates(Database.archive(arguments), place);
         }
         boolean isTable = place.equals(IN_DATABASE) || place.startsWith(PUBLISHED_TABLE);
-        return isTable ? Database.archive(arguments) : ArchiveStores.open(place);
+        return isTable ? Database.archive(arguments) : arguments.host().archive(place);
     }
 
     private static void lookUp(Arguments arguments) throws IOException {
@@ -85,7 +83,7 @@ final class Archives {
         String file = arguments.get(KEYS);
         return file == null
                 ? ArchiveKeys.none()
-                : ArchiveKeys.of(TextFiles.read(Path.of(file))
+                : ArchiveKeys.of(TextFiles.read(arguments.host().path(file))
                         .lines()
                         .filter(key -> !key.isBlank())
                         .toList());

@@ -3,6 +3,8 @@ package dev.handover.admin;
 import dev.handover.admin.internal.settings.Setting;
 import dev.handover.admin.internal.settings.SettingSources;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -30,9 +32,11 @@ final class Arguments {
     private final Set<String> typed;
     private final Set<String> found = new HashSet<>();
     private final CommandLine command;
+    private final Host host;
 
     /** @throws IllegalArgumentException naming what is unknown, repeated, missing or without its value */
-    Arguments(List<String> line) {
+    Arguments(List<String> line, Host host) {
+        this.host = host;
         ParseResult result;
         try {
             result = Usage.parser(line).parseArgs(line.toArray(String[]::new));
@@ -152,6 +156,20 @@ final class Arguments {
     /** Returns the command, or the part of its name that is there. */
     CommandLine command() {
         return command;
+    }
+
+    /** Returns the machine to which the paths and addresses in these arguments refer. */
+    Host host() {
+        return host;
+    }
+
+    /** Returns the directory with this name, which must exist. */
+    Path directory(String name) throws IOException {
+        Path directory = host.path(name);
+        if (name.isEmpty() || !Files.isDirectory(directory)) { // an unset variable must not mean the working directory
+            throw new IOException(directory + " is no directory");
+        }
+        return directory;
     }
 
     /** Those after the command's name. */

@@ -12,6 +12,7 @@ import dev.handover.continuity.internal.profile.ProfileSources;
 import dev.handover.continuity.internal.risk.ClusterFacts;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
+import dev.handover.internal.Environment;
 import dev.handover.ops.OpsVerdict;
 import dev.handover.ops.OpsVerdict.Problem;
 import dev.handover.ops.OpsVerdict.State;
@@ -23,7 +24,6 @@ import dev.handover.ops.internal.verdict.ReplicaReport;
 import dev.handover.ops.internal.verdict.Verdicts;
 import dev.handover.ops.internal.verdict.Words;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -130,7 +130,7 @@ final class ClusterVerdict {
                 records == null ? null : ProfileSources.of(records.profiles()).facts();
         ClusterFacts.Stored stored = read == null ? ClusterFacts.Stored.NONE : read.stored();
         ClusterFacts facts = ClusterFacts.of(
-                Instant.now(),
+                Environment.ofHolder(store).now(),
                 members.stream()
                         .filter(member -> !ended.contains(member.node()))
                         .toList(),

@@ -51,6 +51,8 @@ final class Database {
             "h2",
             "com.h2database:h2");
 
+    private final Host host;
+    private final String url;
     private final DataSource source;
     private final String cluster;
 
@@ -60,6 +62,8 @@ final class Database {
      * @throws IllegalArgumentException if an option is missing or wrong; the message never has the URL
      */
     Database(Arguments arguments) throws IOException {
+        host = arguments.host();
+        url = arguments.required(OPTION);
         source = source(arguments);
         cluster = cluster(arguments);
     }
@@ -195,8 +199,10 @@ final class Database {
      *     database
      */
     DatabaseStore store(boolean mayBeNew) throws IOException {
-        check(mayBeNew ? "" : STORE_TABLE);
-        return new DatabaseStore(source, cluster);
+        return host.database(url, cluster, () -> {
+            check(mayBeNew ? "" : STORE_TABLE);
+            return new DatabaseStore(source, cluster);
+        });
     }
 
     /** Deletes the rows of the cluster's nodes. */

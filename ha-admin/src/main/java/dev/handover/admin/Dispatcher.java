@@ -168,10 +168,6 @@ final class Dispatcher {
         if (names.size() != 1) {
             throw new IllegalArgumentException("expected one DIRECTORY after '" + name + "'");
         }
-        Path directory = Path.of(names.get(0));
-        if (!directory.toFile().isDirectory()) {
-            throw new IOException(directory + " is no directory");
-        }
-        return directory;
+        return arguments.directory(names.get(0));
     }
 }

@@ -3,6 +3,7 @@ package dev.handover.admin;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.Message.AdminVerb;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,14 +24,16 @@ final class DrainCommand {
      */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    private static final long PAUSE_MILLIS = 200;
+    private static final Duration PAUSE = Duration.ofMillis(200);
 
     private final ConfigurationStore store;
     private final Nodes.Access access;
+    private final Environment environment;
 
     DrainCommand(Nodes.Access access) {
         this.access = access;
         store = access.store();
+        environment = Environment.ofHolder(store);
     }
 
     /** Transfers the leadership of all groups that the node leads, and prevents it from getting any. */
@@ -40,7 +43,7 @@ final class DrainCommand {
             boolean stays =
                     !groups.isEmpty() && announce(nodes, node, groups.iterator().next());
             Map<GroupId, Map<String, String>> results = new TreeMap<>();
-            long deadline = System.nanoTime() + TIMEOUT.toNanos();
+            long deadline = environment.nanoTime() + TIMEOUT.toNanos();
             Map<GroupId, NodeId> leaders = leaders(groups);
             Set<GroupId> led = led(node, leaders);
             while (!led.isEmpty()) {
@@ -49,11 +52,11 @@ final class DrainCommand {
                 }
                 leaders = leaders(groups);
                 led = led(node, leaders);
-                if (System.nanoTime() - deadline >= 0
+                if (environment.nanoTime() - deadline >= 0
                         || led.stream().noneMatch(group -> isElsewhere(nodes, node, group))) {
                     break;
                 }
-                pause();
+                Pause.sleep(environment, PAUSE, "interrupted; the node may be draining");
             }
             List<CommandResult> answers = new ArrayList<>();
             for (GroupId group : groups) {
@@ -155,14 +158,5 @@ final class DrainCommand {
         return reason == null
                 ? answer.with("pauseMillis", Long.valueOf(transfer.getOrDefault("pauseMillis", "0")))
                 : leads ? answer.with("reason", reason) : answer;
-    }
-
-    private static void pause() throws IOException {
-        try {
-            Thread.sleep(PAUSE_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted; the node may be draining", e);
-        }
     }
 }

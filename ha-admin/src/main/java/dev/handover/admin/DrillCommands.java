@@ -7,6 +7,7 @@ import dev.handover.continuity.DrillKind;
 import dev.handover.continuity.DrillReport;
 import dev.handover.continuity.DrillReport.Outcome;
 import dev.handover.coordination.Member;
+import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.Message.AdminVerb;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,18 +26,20 @@ final class DrillCommands {
     /** Longest wait for an answer. It is longer than a node waits for the configuration store. */
     private static final Duration ANSWER = Duration.ofSeconds(25);
 
-    private static final long CHECK_MILLIS = 200;
+    private static final Duration PAUSE = Duration.ofMillis(200);
     private static final int MAX_REPORTS = 10;
     private static final String PASSED = Outcome.PASSED.id();
 
     private final Arguments arguments;
     private final Output output;
     private final Nodes.Access access;
+    private final Environment environment;
 
     DrillCommands(Arguments arguments, Output output, Nodes.Access access) {
         this.arguments = arguments;
         this.output = output;
         this.access = access;
+        environment = arguments.host().environment();
     }
 
     /** Asks the leader to run a drill, or to describe it. */
@@ -79,7 +82,7 @@ final class DrillCommands {
         try {
             return ask(nodes, leader, group, question, EXIT);
         } catch (IOException e) {
-            long begin = System.nanoTime();
+            long begin = environment.nanoTime();
             while (true) {
                 DrillReport report = reports().stream()
                         .filter(each -> each.number() > last
@@ -89,23 +92,14 @@ final class DrillCommands {
                         .orElseThrow(() -> e); // the drill has not begun
                 if (report.outcome() != Outcome.UNFINISHED) {
                     return fields(report);
-                } else if (System.nanoTime() - begin > EXIT.toNanos()) {
+                } else if (environment.nanoTime() - begin > EXIT.toNanos()) {
                     throw new IOException(
                             "drill " + report.number() + " has begun, and no node has recorded its result within "
                                     + EXIT.toSeconds() + " s; 'drills status' shows it when there is one",
                             e);
                 }
-                pause();
+                Pause.sleep(environment, PAUSE, "interrupted; the drill goes on");
             }
-        }
-    }
-
-    private static void pause() throws IOException {
-        try {
-            Thread.sleep(CHECK_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted; the drill goes on", e);
         }
     }
 

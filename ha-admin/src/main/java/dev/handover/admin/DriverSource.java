@@ -1,5 +1,6 @@
 package dev.handover.admin;
 
+import dev.handover.internal.Environment;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.Driver;
@@ -8,8 +9,10 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTimeoutException;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.logging.Logger;
@@ -31,12 +34,11 @@ final class DriverSource implements DataSource {
     /** Connects on another thread, because drivers have no common setting that limits the wait for a frozen server. */
     @Override
     public Connection getConnection() throws SQLException {
-        FutureTask<Connection> connecting = new FutureTask<>(() -> driver.connect(url, credentials));
-        Thread thread = new Thread(connecting, "connect to the database");
-        thread.setDaemon(true);
-        thread.start();
+        Environment environment = Environment.SYSTEM; // a driver waits in real time
+        Executor thread = task -> environment.newThread("connect to the database", task).start();
+        CompletableFuture<Connection> connecting = CompletableFuture.supplyAsync(this::connect, thread);
         try {
-            return connecting.get(getLoginTimeout(), TimeUnit.SECONDS);
+            return environment.get(connecting, getLoginTimeout(), TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
             throw cause instanceof SQLException failure ? failure : new SQLException(cause);
@@ -51,6 +53,14 @@ final class DriverSource implements DataSource {
     @Override
     public Connection getConnection(String username, String password) throws SQLException {
         throw new SQLFeatureNotSupportedException("the credentials come from the environment");
+    }
+
+    private Connection connect() {
+        try {
+            return driver.connect(url, credentials);
+        } catch (SQLException e) {
+            throw new CompletionException(e);
+        }
     }
 
     @Override

@@ -51,11 +51,11 @@ final class EvidenceCommands {
         return arguments.has("--csv") ? Continuity.csv(records) : records;
     }
 
-    private static Path onlyFile(String command, List<String> files) {
+    private Path onlyFile(String command, List<String> files) {
         if (files.size() != 1) {
             throw new IllegalArgumentException("expected one FILE after '" + command + "'");
         }
-        return Path.of(files.get(0));
+        return arguments.host().path(files.get(0));
     }
 
     /** Verifies an export. Needs no cluster. */
@@ -63,7 +63,7 @@ final class EvidenceCommands {
         Path file = onlyFile("evidence verify", files);
         String checkpoint = arguments.get("--checkpoint");
         String keyFile = arguments.get("--key");
-        List<PublicKey> keys = keyFile == null ? List.of() : EvidenceKey.readPublic(Path.of(keyFile));
+        List<PublicKey> keys = keyFile == null ? List.of() : EvidenceKey.readPublic(arguments.host().path(keyFile));
         String known = checkpoint == null ? "" : checkpoints(checkpoint);
         EvidenceCheck check = EvidenceCheck.of(text(file), known, keys);
         CommandResult answer = new CommandResult()
@@ -91,12 +91,12 @@ final class EvidenceCommands {
      * Returns the checkpoint, or the content of the file with that name. Such a file may be a log, which has a
      * checkpoint for each record.
      */
-    private static String checkpoints(String given) throws IOException {
+    private String checkpoints(String given) throws IOException {
         if (given.isBlank()) {
             throw new IllegalArgumentException("--checkpoint is empty");
         }
         try {
-            Path file = Path.of(given);
+            Path file = arguments.host().path(given);
             return Files.exists(file) ? text(file) : given;
         } catch (InvalidPathException e) {
             return given;

@@ -2,7 +2,6 @@ package dev.handover.admin;
 
 import dev.handover.io.IoErrors;
 import dev.handover.netty.TlsOptions;
-import dev.handover.netty.internal.Inquiry;
 import dev.handover.netty.internal.Inquiry.Kind;
 import dev.handover.netty.internal.Inquiry.Reply;
 import java.io.IOException;
@@ -135,7 +134,7 @@ final class Locator {
             throw new IOException("the JDK cannot use the certificates: " + e.getMessage(), e);
         }
         try {
-            return Inquiry.ask(at, context, security.checksHost(), TIMEOUT);
+            return security.host().inquire(at, context, security.checksHost(), TIMEOUT);
         } catch (ConnectException e) {
             throw new IOException(
                     "no connection (" + e.getMessage() + "). Check the port, or name a node that runs. If none does,"
@@ -181,7 +180,7 @@ final class Locator {
         }
         Reply plain;
         try {
-            plain = Inquiry.ask(at, null, false, TIMEOUT); // only to explain; its directions are not trusted
+            plain = security.host().inquire(at, null, false, TIMEOUT); // only to explain; its directions are not trusted
         } catch (IOException e) {
             return noNode(failure);
         }

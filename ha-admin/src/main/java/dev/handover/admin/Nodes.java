@@ -5,11 +5,12 @@ import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
-import dev.handover.netty.NettyTransport;
+import dev.handover.internal.Environment;
 import dev.handover.netty.TlsOptions;
 import dev.handover.replication.admin.AdminClient;
 import dev.handover.replication.admin.AdminRefusedException;
 import dev.handover.replication.protocol.Message.AdminVerb;
+import dev.handover.replication.transport.Transport;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -24,7 +25,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** The nodes that announce themselves in the configuration store, and the connections to them. */
@@ -41,10 +42,11 @@ final class Nodes implements Closeable {
     /**
      * How connections to the nodes are secured.
      *
+     * @param host the machine that connects
      * @param tls null for connections without TLS
      * @param checksHost whether the certificates of the nodes name their hosts instead of their ids
      */
-    record Security(@Nullable TlsOptions tls, boolean checksHost) {
+    record Security(Host host, @Nullable TlsOptions tls, boolean checksHost) {
         static Security of(Arguments arguments) throws IOException {
             String check = Objects.requireNonNullElse(arguments.get("--tls-check"), "node");
             if (!check.equals("node") && !check.equals("host") && !check.equals("shared")) {
@@ -52,22 +54,18 @@ final class Nodes implements Closeable {
                         "--tls-check '" + check + "' is neither 'node' nor 'host' nor 'shared'");
             }
             if (!arguments.has("--tls-certificate") && !arguments.has("--tls-key") && !arguments.has("--tls-trust")) {
-                return new Security(null, false);
+                return new Security(arguments.host(), null, false);
             }
             TlsOptions tls = TlsOptions.pem(
                     Path.of(arguments.required("--tls-certificate")),
                     Path.of(arguments.required("--tls-key")),
                     Path.of(arguments.required("--tls-trust")));
             TlsOptions.PeerCheck rule = TlsOptions.PeerCheck.valueOf(check.toUpperCase(Locale.ROOT));
-            return new Security(tls.check(rule), rule == TlsOptions.PeerCheck.HOST);
+            return new Security(arguments.host(), tls.check(rule), rule == TlsOptions.PeerCheck.HOST);
         }
 
-        NettyTransport transport() {
-            NettyTransport.Builder transport = NettyTransport.builder("127.0.0.1", 0);
-            if (tls != null) {
-                transport.tls(tls);
-            }
-            return transport.build();
+        Transport transport() {
+            return host.transport(null, tls);
         }
 
         /** Returns advice about the TLS options that may have caused the problem; empty if there is none. */
@@ -189,18 +187,16 @@ final class Nodes implements Closeable {
      * has joined, one after the other. A node that does not answer is not asked again.
      */
     List<Status> statuses(Collection<GroupId> groups) throws IOException {
-        List<FutureTask<List<Status>>> tasks = new ArrayList<>();
+        Environment environment = access.security().host().environment();
+        List<CompletableFuture<List<Status>>> tasks = new ArrayList<>();
         for (Member member : members) {
-            FutureTask<List<Status>> task = new FutureTask<>(() -> statuses(member, groups));
-            tasks.add(task);
-            Thread thread = new Thread(task, "ask " + member.node());
-            thread.setDaemon(true);
-            thread.start();
+            Executor thread = task -> environment.newThread("ask " + member.node(), task).start();
+            tasks.add(CompletableFuture.supplyAsync(() -> statuses(member, groups), thread));
         }
         List<Status> all = new ArrayList<>();
         try {
-            for (FutureTask<List<Status>> task : tasks) {
-                all.addAll(task.get());
+            for (CompletableFuture<List<Status>> task : tasks) {
+                all.addAll(environment.get(task));
             }
         } catch (ExecutionException e) {
             throw new IOException("the nodes could not be asked: " + e.getCause(), e);

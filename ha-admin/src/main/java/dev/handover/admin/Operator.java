@@ -1,9 +1,9 @@
 package dev.handover.admin;
 
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.internal.Environment;
 import dev.handover.ops.internal.overview.ActionLog;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,7 +35,7 @@ record Operator(Arguments arguments) {
         try {
             Store.answer(
                     new ActionLog(store.records())
-                            .append(ActionLog.entry(Instant.now(), name(), String.join(" ", words), true)),
+                            .append(ActionLog.entry(Environment.ofHolder(store).now(), name(), String.join(" ", words), true)),
                     store);
         } catch (IOException e) {
             output.say("done, but missing from the timeline: " + e.getMessage());

@@ -10,11 +10,11 @@ import dev.handover.continuity.Profile;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.MemberAttributes;
+import dev.handover.internal.Environment;
 import dev.handover.replication.register.internal.GroupKind;
 import dev.handover.replication.voters.Voters;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -58,7 +58,7 @@ final class PlanCommand {
         PlanShell shell = new PlanShell(arguments);
         Markdown out = new Markdown();
         Nodes.Access access = new Nodes.Access(store, Nodes.cluster(arguments), Nodes.Security.of(arguments));
-        PlanOverview.title(out, Instant.now(), new StatusCommand(access).verdict());
+        PlanOverview.title(out, Environment.ofHolder(store).now(), new StatusCommand(access).verdict());
         if (disposable.size() == command.groups.size()) {
             PlanDisposable plan = new PlanDisposable(out, command.facts(arguments), shell, command.profiles.values());
             plan.overview();

@@ -9,6 +9,7 @@ import dev.handover.continuity.Proof;
 import dev.handover.continuity.SwitchFigures;
 import dev.handover.continuity.Trouble;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.internal.Environment;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,7 +27,7 @@ final class ProofsCommand {
 
     static ExitCode run(ConfigurationStore store, Output output) throws IOException {
         Continuity continuity = Store.answer(Continuity.read(store.records()), store);
-        Instant now = Instant.now();
+        Instant now = Environment.ofHolder(store).now();
         CommandResult answer = new CommandResult()
                 .with(
                         "proofs",

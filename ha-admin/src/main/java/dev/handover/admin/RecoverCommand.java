@@ -6,8 +6,6 @@ import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.RestoreProgress;
 import dev.handover.coordination.ConfigurationStore;
-import dev.handover.netty.NettyTransport;
-import dev.handover.netty.TlsOptions;
 import dev.handover.replication.internal.recover.ClusterRecovery;
 import dev.handover.replication.internal.recover.GroupOutcome;
 import dev.handover.replication.internal.recover.Operator;
@@ -200,7 +198,7 @@ final class RecoverCommand implements Operator {
         SortedMap<NodeId, Path> directories = new TreeMap<>();
         for (String word : new LinkedHashSet<>(arguments.words())) {
             boolean isNamed = word.matches("(?s)[\\w.-]+=.+");
-            Path directory = Path.of(isNamed ? word.substring(word.indexOf('=') + 1) : word);
+            Path directory = arguments.host().path(isNamed ? word.substring(word.indexOf('=') + 1) : word);
             NodeId node = owner(directory, isNamed ? NodeId.of(word.substring(0, word.indexOf('='))) : null);
             for (Map.Entry<NodeId, Path> other : directories.entrySet()) {
                 if (other.getKey().equals(node) || Files.isSameFile(other.getValue(), directory)) {
@@ -251,17 +249,7 @@ final class RecoverCommand implements Operator {
 
     @Override
     public Transport transport(@Nullable InetSocketAddress address) throws IOException {
-        Nodes.Security security = Nodes.Security.of(arguments);
-        if (address == null) {
-            return security.transport();
-        }
-        // A voter's address may be translated, so this listens on all interfaces, unless it is on loopback.
-        String host = address.getHostString();
-        NettyTransport.Builder transport = host.matches("localhost|::1|127(\\.[0-9]+){3}")
-                ? NettyTransport.builder(host, address.getPort())
-                : NettyTransport.builder().advertisedAddress(host, address.getPort());
-        TlsOptions tls = security.tls();
-        return (tls == null ? transport : transport.tls(tls)).build();
+        return arguments.host().transport(address, Nodes.Security.of(arguments).tls());
     }
 
     @Override
@@ -276,6 +264,6 @@ final class RecoverCommand implements Operator {
 
     @Override
     public Consumer<RestoreProgress> progress() {
-        return new ArchiveProgress("restored", output);
+        return new ArchiveProgress("restored", output, arguments.host().environment());
     }
 }

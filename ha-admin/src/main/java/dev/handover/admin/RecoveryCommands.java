@@ -10,6 +10,7 @@ import dev.handover.replication.register.internal.GroupKind;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,8 +105,8 @@ final class RecoveryCommands {
         List<Path> others = new ArrayList<>();
         String given = arguments.get("--other");
         for (String other : given == null ? new String[0] : given.split(",", -1)) {
-            Path directory = Path.of(other);
-            if (!directory.toFile().isDirectory()) {
+            Path directory = arguments.host().path(other);
+            if (other.isEmpty() || !Files.isDirectory(directory)) {
                 throw new IOException("--other " + directory + " is no directory");
             }
             others.add(directory);

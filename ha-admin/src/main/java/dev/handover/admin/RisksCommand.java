@@ -5,10 +5,10 @@ import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Profile;
 import dev.handover.continuity.Risk;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.internal.Environment;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /** Shows what would hurt if something failed now, the worst first. */
 final class RisksCommand {
@@ -21,10 +21,11 @@ final class RisksCommand {
     static Continuity read(ConfigurationStore store) throws IOException {
         Store.answer(store.groups(), store); // reports why the store refuses, whereas a watch would only wait
         // Most voters have answered by now. The connections to the others may take a moment longer.
-        long begun = System.nanoTime();
+        Environment environment = Environment.ofHolder(store);
+        long begun = environment.nanoTime();
         while (store.voterStatus().filter(voters -> !voters.missing().isEmpty()).isPresent()
-                && System.nanoTime() - begun < VOTERS_NANOS) {
-            LockSupport.parkNanos(AGAIN_NANOS);
+                && environment.nanoTime() - begun < VOTERS_NANOS) {
+            environment.park(AGAIN_NANOS);
         }
         return Store.answer(Continuity.readAll(store), store);
     }

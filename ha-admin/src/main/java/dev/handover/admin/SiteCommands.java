@@ -191,14 +191,15 @@ final class SiteCommands {
         });
     }
 
-    private static CommandResult loss(GroupId group, String verb, Map<String, String> fields) {
+    private CommandResult loss(GroupId group, String verb, Map<String, String> fields) {
+        Instant now = arguments.host().environment().now();
         Instant since = Instant.parse(fields.getOrDefault("since", ""));
         long lastIndex = Long.parseLong(fields.getOrDefault("lastIndex", ""));
         return CommandResult.inWords(group + ": this site " + verb + " the entries up to " + lastIndex
                         + ", the most of nodes "
                         + fields.get("copies") + ". Lost is at most what the other site has acknowledged since " + since
                         + " ("
-                        + Math.max(0, Duration.between(since, Instant.now()).toSeconds()) + " s ago)")
+                        + Math.max(0, Duration.between(since, now).toSeconds()) + " s ago)")
                 .with("group", group)
                 .with("lastIndex", lastIndex)
                 .with("lostSince", since);

@@ -4,6 +4,7 @@ import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.internal.Environment;
 import dev.handover.replication.recovery.EntrySkip;
 import dev.handover.replication.recovery.RecoveryRefusedException;
 import dev.handover.replication.recovery.internal.StoppedEntry;
@@ -24,12 +25,13 @@ final class SkipCommand {
      */
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    private static final long PAUSE_MILLIS = 500;
+    private static final Duration PAUSE = Duration.ofMillis(500);
 
     private final ConfigurationStore store;
     private final LiveCommands live;
     private final BufferedReader in;
     private final Output output;
+    private final Environment environment;
 
     /**
      * Creates the command.
@@ -41,6 +43,7 @@ final class SkipCommand {
         this.live = live;
         this.in = in;
         this.output = output;
+        environment = Environment.ofHolder(store);
     }
 
     /**
@@ -66,7 +69,7 @@ final class SkipCommand {
 
     /** Waits until every in-sync replica has stopped at the entry, and returns the entry's epoch. */
     private long epochOf(GroupId group, long index) throws IOException, RefusedException {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        long deadline = environment.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             Configuration configuration = Store.configuration(store, group);
             List<ReplicaId> inSync = configuration.inSync();
@@ -105,13 +108,13 @@ final class SkipCommand {
             if ((problem.isEmpty() || lastWaits) && epochs.stream().distinct().count() == 1) {
                 return Long.parseLong(epochs.get(0));
             }
-            if (applied || System.nanoTime() - deadline > 0) {
+            if (applied || environment.nanoTime() - deadline > 0) {
                 throw new RefusedException(problem
                         + ". An entry is skipped only if every in-sync replica stops at it: one that has applied "
                         + "it would differ from the others."
                         + " Nothing was changed");
             }
-            pause();
+            Pause.sleep(environment, PAUSE, "interrupted; nothing was changed");
         }
     }
 
@@ -152,14 +155,5 @@ final class SkipCommand {
                     + ". Nothing was changed");
         }
         return stopped;
-    }
-
-    private static void pause() throws IOException {
-        try {
-            Thread.sleep(PAUSE_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted; nothing was changed", e);
-        }
     }
 }

@@ -12,13 +12,13 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.StoreDescription;
 import dev.handover.coordination.VoterStatus;
+import dev.handover.internal.Environment;
 import dev.handover.ops.OpsVerdict;
 import dev.handover.replication.internal.settings.ReplicaLimits;
 import dev.handover.replication.recovery.MovedGroup;
 import dev.handover.replication.recovery.SkippedEntries;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +41,7 @@ final class StatusCommand {
     /** Longest time for the check, even if the configuration keeps changing. */
     private static final Duration LONGEST = Duration.ofSeconds(15);
 
-    private static final long PAUSE_MILLIS = 200;
+    private static final Duration PAUSE = Duration.ofMillis(200);
 
     /** With more groups, the text leaves out those without a problem. */
     private static final int FEW_GROUPS = 8;
@@ -59,6 +59,7 @@ final class StatusCommand {
 
     private final ConfigurationStore store;
     private final Nodes.Access access;
+    private final Environment environment;
 
     /** The nodes that were announced at the last look. */
     private List<Member> members = List.of();
@@ -68,6 +69,7 @@ final class StatusCommand {
     StatusCommand(Nodes.Access access) {
         this.access = access;
         store = access.store();
+        environment = Environment.ofHolder(store);
     }
 
     /** Returns the verdict of the status of all groups. */
@@ -144,7 +146,7 @@ final class StatusCommand {
 
     private void printText(OpsVerdict verdict, List<CommandResult> groups, Output output) {
         VerdictText.lines(verdict).forEach(output::part);
-        OverviewText.lines(service.overview(), Instant.now()).forEach(output::part);
+        OverviewText.lines(service.overview(), environment.now()).forEach(output::part);
         if (!groups.isEmpty()) {
             output.part("");
             output.print("groups", groups);
@@ -201,13 +203,13 @@ final class StatusCommand {
     }
 
     private Settled lasting(@Nullable GroupId only) throws IOException {
-        long begin = System.nanoTime();
+        long begin = environment.nanoTime();
         long unchangedSince = begin;
         List<Seen> before = List.of();
         while (true) {
             Settled settled = new Settled(readGroups(only), store.voterStatus());
             List<Seen> seen = settled.groups();
-            long now = System.nanoTime();
+            long now = environment.nanoTime();
             if (!sameConfigurations(before, seen)) {
                 unchangedSince = now;
             }
@@ -218,7 +220,7 @@ final class StatusCommand {
                 return settled;
             }
             before = seen;
-            pause();
+            Pause.sleep(environment, PAUSE, "interrupted");
         }
     }
 
@@ -276,15 +278,6 @@ final class StatusCommand {
             seen.add(new Seen(group, configuration, replicas, problems));
         }
         return seen;
-    }
-
-    private static void pause() throws IOException {
-        try {
-            Thread.sleep(PAUSE_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
-        }
     }
 
     // ---- problems

@@ -10,6 +10,7 @@ import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.election.zookeeper.ZooKeeperAccess;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.election.zookeeper.ZooKeeperTls;
+import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.replication.admin.VoterClient;
 import dev.handover.replication.database.DatabaseStore;
@@ -125,7 +126,10 @@ final class Store {
             builder.tls(zooKeeperTls(arguments));
         }
         String cluster = arguments.get(CLUSTER);
-        return cluster == null ? builder.build() : builder.cluster(cluster).build();
+        if (cluster != null) {
+            builder.cluster(cluster);
+        }
+        return arguments.host().zooKeeper(arguments.required(ZOOKEEPER), builder);
     }
 
     private static ZooKeeperTls zooKeeperTls(Arguments arguments) throws IOException {
@@ -184,7 +188,7 @@ final class Store {
     static <T> T answer(CompletableFuture<T> future, ConfigurationStore store) throws IOException {
         String name = store.description().name();
         try {
-            return future.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            return Environment.ofHolder(store).get(future, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             String reason = IoErrors.reason(e);
             throw new IOException(

@@ -4,6 +4,7 @@ import dev.handover.admin.StoredSwitch.Step;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordStore;
 import dev.handover.event.HaEvent.SwitchStep;
+import dev.handover.internal.Environment;
 import dev.handover.takeover.internal.SwitchRequest;
 import dev.handover.takeover.internal.SwitchRequest.State;
 import java.io.IOException;
@@ -145,7 +146,8 @@ final class SwitchCommand {
 
     /** Returns the answer of an instance. The request is repeated while a deployment starts. */
     private String request(ConfigurationStore store, long first, Output output) throws IOException, RefusedException {
-        long deadline = System.nanoTime() + (kind == State.RELEASE ? DEPLOYMENT : START).toNanos();
+        Environment environment = Environment.ofHolder(store);
+        long deadline = environment.nanoTime() + (kind == State.RELEASE ? DEPLOYMENT : START).toNanos();
         String shown = "";
         while (true) {
             SwitchRequest answer = new SwitchRequests(store, service).ask(kind, text);
@@ -159,7 +161,7 @@ final class SwitchCommand {
                             + " operations page if they run an earlier release"
                     : answer.text();
             boolean starting = answer.waits() || why.contains(SwitchRequest.NOT_DEPLOYED);
-            if (!waits || !begins() || !starting || System.nanoTime() - deadline >= 0) {
+            if (!waits || !begins() || !starting || environment.nanoTime() - deadline >= 0) {
                 if (answer.state() == State.REFUSED) {
                     throw new RefusedException(why);
                 }
@@ -168,7 +170,7 @@ final class SwitchCommand {
                 output.say("waiting: " + why);
                 shown = why;
             }
-            SwitchWait.pause(Duration.ofSeconds(2));
+            SwitchWait.pause(environment, Duration.ofSeconds(2));
         }
     }
 

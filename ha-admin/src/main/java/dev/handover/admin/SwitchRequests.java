@@ -4,12 +4,12 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
+import dev.handover.internal.Environment;
 import dev.handover.takeover.internal.SwitchRequest;
 import dev.handover.takeover.internal.SwitchRequest.State;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.UUID;
 
 /** Passes requests to the instances of a blue-green service, through one record of the store. */
 record SwitchRequests(ConfigurationStore store, String service) {
@@ -20,29 +20,30 @@ record SwitchRequests(ConfigurationStore store, String service) {
 
     /** Returns the answer. It is the request itself if no instance has taken it, and nothing was changed. */
     SwitchRequest ask(State kind, String text) throws IOException, RefusedException {
-        SwitchRequest request = new SwitchRequest(UUID.randomUUID(), kind, text);
+        Environment environment = Environment.ofHolder(store);
+        SwitchRequest request = new SwitchRequest(environment.randomUuid(), kind, text);
         Optional<VersionedRecord> stored = read();
         for (int turn = 0;
                 turn < TURNS && stored.filter(SwitchRequests::isUnderWay).isPresent();
                 turn++) {
-            SwitchWait.pause(POLL);
+            SwitchWait.pause(environment, POLL);
             stored = read();
             if (stored.filter(SwitchRequests::isUnderWay).isEmpty()) {
-                SwitchWait.pause(POLL.multipliedBy(3)); // the other operator reads the answer
+                SwitchWait.pause(environment, POLL.multipliedBy(3)); // the other operator reads the answer
             }
         }
         if (write(stored.map(VersionedRecord::version).orElse(RecordStore.NOT_EXISTING), request.encode(kind, text))
                 instanceof RecordOutcome.Conflict) {
             throw new RefusedException("another request to service " + service + " is under way; try again");
         }
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        long deadline = environment.nanoTime() + TIMEOUT.toNanos();
         for (stored = read(); stored.isPresent(); stored = read()) {
             SwitchRequest seen = SwitchRequest.decode(stored.get().content());
             if (!seen.id().equals(request.id())) {
                 break;
             } else if (!isUnderWay(stored.get())) {
                 return seen;
-            } else if (System.nanoTime() - deadline >= 0) {
+            } else if (environment.nanoTime() - deadline >= 0) {
                 // The withdrawal keeps an instance from carrying out the request later.
                 if (seen.waits()
                         && write(stored.get().version(), request.encode(State.FAILED, "withdrawn"))
@@ -51,7 +52,7 @@ record SwitchRequests(ConfigurationStore store, String service) {
                 }
                 break;
             }
-            SwitchWait.pause(POLL);
+            SwitchWait.pause(environment, POLL);
         }
         return new SwitchRequest(
                 request.id(),

@@ -3,6 +3,7 @@ package dev.handover.admin;
 import dev.handover.admin.StoredSwitch.Step;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.event.HaEvent.SwitchStep;
+import dev.handover.internal.Environment;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -20,16 +21,17 @@ record SwitchWait(ConfigurationStore store, String service, Output output) {
      * @throws IOException if a step takes longer than the plan allows
      */
     End await(StoredSwitch known, long first, String colour) throws IOException {
+        Environment environment = Environment.ofHolder(store);
         StoredSwitch record = known;
         long shown = first - 1;
-        long changedNanos = System.nanoTime();
+        long changedNanos = environment.nanoTime();
         long reminders = 0;
         String trouble = "";
         while (true) {
             for (Step step : record.history()) {
                 if (step.number() > shown) {
                     shown = step.number();
-                    changedNanos = System.nanoTime();
+                    changedNanos = environment.nanoTime();
                     reminders = 0;
                     output.say(step.step() + ", " + step.live() + " is live: " + step.reason());
                     if (step.step().isLast() && step.to().equals(colour)) {
@@ -37,7 +39,7 @@ record SwitchWait(ConfigurationStore store, String service, Output output) {
                     }
                 }
             }
-            Duration waited = Duration.ofNanos(System.nanoTime() - changedNanos);
+            Duration waited = Duration.ofNanos(environment.nanoTime() - changedNanos);
             if (waited.compareTo(record.longestStep()) > 0) {
                 throw new IOException("the switch has made no progress for " + waited.toSeconds()
                         + " s, and may still go on" + trouble
@@ -46,7 +48,7 @@ record SwitchWait(ConfigurationStore store, String service, Output output) {
                 reminders = waited.dividedBy(REMINDER);
                 output.say(progress(record, waited) + trouble);
             }
-            pause(POLL);
+            pause(environment, POLL);
             try {
                 record = StoredSwitch.read(store, service);
                 trouble = "";
@@ -63,12 +65,7 @@ record SwitchWait(ConfigurationStore store, String service, Output output) {
                 + (record.approvals().isEmpty() ? "" : "; " + record.approvals() + " will need --approve");
     }
 
-    static void pause(Duration time) throws IOException {
-        try {
-            Thread.sleep(time.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted; a switch that has begun goes on", e);
-        }
+    static void pause(Environment environment, Duration time) throws IOException {
+        Pause.sleep(environment, time, "interrupted; a switch that has begun goes on");
     }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What a command line may look like. */
 class CommandLineTest {
     private static Arguments parse(String line) {
-        return new Arguments(List.of(line.split(" ", -1)));
+        return new Arguments(List.of(line.split(" ", -1)), new SystemHost());
     }
 
     @ParameterizedTest
@@ -38,9 +38,9 @@ class CommandLineTest {
     @ParameterizedTest
     @CsvSource({"log", "@file", "-5", "-- disk full", "\"quoted\"", "a=b", "${sys:user.name}", "''"})
     void shouldTakeValuesAsTheyAre(String value) {
-        assertThat(new Arguments(List.of("--note", value, "log", "verify", "x")).get("--note"))
+        assertThat(new Arguments(List.of("--note", value, "log", "verify", "x"), new SystemHost()).get("--note"))
                 .isEqualTo(value);
-        assertThat(new Arguments(List.of("log", "verify", "x", "--note=" + value)).get("--note"))
+        assertThat(new Arguments(List.of("log", "verify", "x", "--note=" + value), new SystemHost()).get("--note"))
                 .isEqualTo(value);
     }
 

@@ -53,7 +53,7 @@ class ManualCommandsTest {
 
     /** The parser accepts the options of all commands, so this also checks that they are the command's own. */
     private static void parse(String... words) {
-        Arguments arguments = new Arguments(List.of(words));
+        Arguments arguments = new Arguments(List.of(words), new SystemHost());
         String name = Usage.name(arguments.command());
         assertThat(CommandCatalog.isCommand(name) || arguments.has(CommandCatalog.HELP))
                 .as("'%s' is a command", name)

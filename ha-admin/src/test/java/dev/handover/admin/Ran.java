@@ -37,7 +37,8 @@ record Ran(int code, String out, String err) {
                         new BufferedReader(new StringReader(typed)),
                         new PrintStream(out, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8),
-                        variables)
+                        variables,
+                        TestNodes.host())
                 .run(List.of(arguments));
         return new Ran(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }

@@ -3,25 +3,52 @@ package dev.handover.admin;
 import dev.handover.FreePort;
 import dev.handover.NodeId;
 import dev.handover.ProjectFiles;
+import dev.handover.TestEnvironment;
+import dev.handover.coordination.ConfigurationStore;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.harness.Program;
-import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.storage.StorageOptions;
+import dev.handover.replication.transport.Transport;
 import dev.handover.replication.voters.VoterStore;
 import dev.handover.replication.voters.Voters;
+import dev.handover.testkit.internal.SimulatedProcess;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.stream.Collectors;
+import org.h2.jdbcx.JdbcDataSource;
 
-/** What the commands are tested on: nodes on the loopback interface, with a real ZooKeeper or with voters. */
+/** Settings of single nodes. They are simulated in a simulated test, and otherwise on the loopback interface. */
 final class TestNodes {
     private TestNodes() {}
 
-    /** Starts a server, and waits until it serves. */
+    /** Returns the machine of the running test. */
+    static Host host() {
+        return TestEnvironment.current() instanceof SimulatedProcess process
+                ? process.shared(SimulatedHost.class, any -> new SimulatedHost(process))
+                : new SystemHost();
+    }
+
+    static ConfigurationStore zooKeeperStore(String servers) {
+        return host().zooKeeper(servers, ZooKeeperConfigurationStore.builder(servers));
+    }
+
+    /** Returns a node with small files whose store is in H2 or in a simulated database, to be started. */
+    static HaNode.Builder inDatabase(String name, String url, String cluster, Path data) {
+        JdbcDataSource real = new JdbcDataSource();
+        real.setURL(url);
+        return HaNode.builder(NodeId.of(name))
+                .database(host() instanceof SimulatedHost simulated ? simulated.dataSource(url) : real, cluster)
+                .transport(transport())
+                .dataDirectory(data)
+                .storage(new StorageOptions(1 << 20, 0));
+    }
+
+    /** Starts a real server, and waits until it serves. */
     static EmbeddedZooKeeper startZooKeeper(Path data) throws Exception {
         EmbeddedZooKeeper zooKeeper =
                 EmbeddedZooKeeper.builder().dataDirectory(data).start();
@@ -32,8 +59,8 @@ final class TestNodes {
     /** Returns a node with small files, to be started. */
     static HaNode.Builder node(String name, String zooKeeper, Path data) {
         return HaNode.builder(NodeId.of(name))
-                .configurationStore(ZooKeeperConfigurationStore.connect(zooKeeper))
-                .transport(NettyTransport.listen("127.0.0.1", 0))
+                .configurationStore(zooKeeperStore(zooKeeper))
+                .transport(transport())
                 .dataDirectory(data)
                 .storage(new StorageOptions(1 << 20, 0));
     }
@@ -41,7 +68,7 @@ final class TestNodes {
     /** Returns a list of voters with free ports. */
     static String voters(String... names) {
         return Arrays.stream(names)
-                .map(name -> name + "=127.0.0.1:" + FreePort.next())
+                .map(name -> name + "=127.0.0.1:" + freePort())
                 .collect(Collectors.joining(","));
     }
 
@@ -60,8 +87,17 @@ final class TestNodes {
                 .orElseThrow();
     }
 
-    private static NettyTransport transport(String name, String voters) {
-        return NettyTransport.listen("127.0.0.1", port(name, voters));
+    private static int freePort() {
+        return host() instanceof SimulatedHost simulated ? simulated.freePort() : FreePort.next();
+    }
+
+    /** Returns a transport on any port. */
+    static Transport transport() {
+        return host().transport(null, null);
+    }
+
+    private static Transport transport(String name, String voters) {
+        return host().transport(InetSocketAddress.createUnresolved("127.0.0.1", port(name, voters)), null);
     }
 
     /** Returns one of the voters, with small files, to be started. */

@@ -13,7 +13,7 @@ class UnreachedTest {
     private static final String VOTERS = "--voters a=h:1,b=h:2,c=h:3";
 
     private static String advice(String options, IOException cause) {
-        Arguments arguments = new Arguments(List.of(("status " + options).split(" ", -1)));
+        Arguments arguments = new Arguments(List.of(("status " + options).split(" ", -1)), new SystemHost());
         return String.join("\n", VerdictText.lines(Unreached.verdict(arguments, new IOException("failed", cause))));
     }
 

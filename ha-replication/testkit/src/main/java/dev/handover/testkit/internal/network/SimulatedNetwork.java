@@ -1,6 +1,7 @@
 package dev.handover.testkit.internal.network;
 
 import dev.handover.replication.transport.Transport;
+import dev.handover.replication.transport.TransportListener;
 import dev.handover.testkit.internal.SimulatedProcess;
 import dev.handover.testkit.internal.Simulator;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -101,6 +103,12 @@ public final class SimulatedNetwork {
         } else if (listeningAt(to) == null) {
             throw new ConnectException("Connection refused: " + to);
         }
+    }
+
+    /** Connects like {@link #connect}, and returns the listener that would answer an inquiry there. */
+    public TransportListener listenerAt(String from, InetSocketAddress to) throws IOException {
+        connect(from, to);
+        return Objects.requireNonNull(listeningAt(to)).listener();
     }
 
     boolean isOn(String host) {
