@@ -31,7 +31,7 @@ public final class RebuildAdvice {
     /** Returns the advice for this replica, as far as the configuration is known. */
     public static String of(@Nullable Configuration configuration, ReplicaId self) {
         if (configuration == null) {
-            return IF_OTHERS_ARE_IN_SYNC;
+            return IF_OTHERS_ARE_IN_SYNC + ". If none can lead although all were started, " + RECOVER;
         } else if (configuration.followsOtherSite()) {
             return "If the other site serves the group (ha-admin site status), " + REPLACE_DIRECTORY
                     + "; it copies the group again. If not, keep this directory: it may be the only copy";

@@ -48,6 +48,6 @@ class RebuildAdviceTest {
     void shouldNameTheConditionWhereNobodyKnows() {
         assertThat(RebuildAdvice.of(null, A))
                 .startsWith("If another replica is in sync")
-                .contains("keep this directory");
+                .contains("keep this directory", RebuildAdvice.RECOVER);
     }
 }
