@@ -172,6 +172,7 @@ class AddressTest {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldFindZooKeeperAndTakeItsPasswordsFromAFile() throws Exception {
         Path stores = ProjectFiles.ROOT.resolve("ha-election/src/test/resources/tls");
         int port = FreePort.next();

@@ -9,11 +9,11 @@ import dev.handover.Tier;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStatus;
-import dev.handover.archive.ArchiveStores;
-import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -30,31 +29,31 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
-/** A group that is archived, lost with all its nodes, and restored with the commands, each against a real ZooKeeper. */
+/** A group that is archived, lost with all its nodes, and restored with the commands. */
 @Timeout(180)
+@Simulated
+@Tag(Tier.SLOW)
 class ArchiveCommandsTest {
     private static final GroupId GROUP = GroupId.of("orders");
     private static final Duration LONG = Duration.ofSeconds(60);
 
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
     private final List<String> state = new ArrayList<>();
     private ArchiveKeys keys = ArchiveKeys.none();
 
-    private EmbeddedZooKeeper zooKeeper(String name) throws Exception {
-        return TestNodes.startZooKeeper(directory.resolve(name));
+    private TestZooKeeper zooKeeper(String name) throws Exception {
+        return TestZooKeeper.start(directory.resolve(name));
     }
 
-    private HaNode node(EmbeddedZooKeeper zooKeeper, Path data) throws IOException {
+    private HaNode node(TestZooKeeper zooKeeper, Path data) throws IOException {
         return node(zooKeeper, "a", data);
     }
 
-    private HaNode node(EmbeddedZooKeeper zooKeeper, String name, Path data) throws IOException {
+    private HaNode node(TestZooKeeper zooKeeper, String name, Path data) throws IOException {
         return TestNodes.node(name, zooKeeper.connectString(), data)
-                .archive(ArchiveSettings.of(ArchiveStores.open(store()))
+                .archive(ArchiveSettings.of(TestNodes.host().archive(store()))
                         .withInterval(Duration.ofMillis(100))
                         .withKeys(keys))
                 .start();
@@ -94,14 +93,6 @@ class ArchiveCommandsTest {
                 status -> status.restorableSince() != null);
     }
 
-    private static void delete(Path root) throws IOException {
-        try (Stream<Path> all = Files.walk(root)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
-    }
-
     @Test
     void shouldSayThatTheDirectoryIsNotThere() {
         for (String command : List.of("list", "verify")) {
@@ -113,12 +104,11 @@ class ArchiveCommandsTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldServeAgainFromTheArchiveWhenAllNodesAreLost() throws Exception {
         Files.createDirectories(directory.resolve("backup"));
         assertThat(Ran.command("", "archive", "list", "--store", store()).code())
                 .isEqualTo(Admin.FAILED);
-        try (EmbeddedZooKeeper zooKeeper = zooKeeper("zookeeper")) {
+        try (TestZooKeeper zooKeeper = zooKeeper("zookeeper")) {
             long last;
             try (HaNode node = node(zooKeeper, directory.resolve("a"))) {
                 ReplicatedLog log = join(node);
@@ -126,7 +116,7 @@ class ArchiveCommandsTest {
                 last = log.status().commitIndex();
                 awaitArchived(node, last);
             }
-            delete(directory.resolve("a"));
+            AdminCluster.delete(directory.resolve("a"));
 
             Ran listed = Ran.command("", "archive", "list", "--store", store());
             assertThat(listed.code()).as(listed.err()).isEqualTo(Admin.OK);
@@ -191,12 +181,11 @@ class ArchiveCommandsTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldTakeTheLivingHistoryOfAGroupThatWasForgottenAndNameWrongKeys() throws Exception {
         Files.createDirectories(directory.resolve("backup"));
         String right = "2026-12:" + Base64.getEncoder().encodeToString(new byte[32]);
         keys = ArchiveKeys.of(right);
-        try (EmbeddedZooKeeper zooKeeper = zooKeeper("zookeeper")) {
+        try (TestZooKeeper zooKeeper = zooKeeper("zookeeper")) {
             archive(zooKeeper, "first", 9);
             archive(zooKeeper, "first", 1); // with a higher epoch than the next history will have
             String[] access = {"--zookeeper", zooKeeper.connectString()};
@@ -235,11 +224,10 @@ class ArchiveCommandsTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldNotChooseBetweenTwoClustersInOnePlace() throws Exception {
         Files.createDirectories(directory.resolve("backup"));
-        try (EmbeddedZooKeeper one = zooKeeper("one");
-                EmbeddedZooKeeper two = zooKeeper("two")) {
+        try (TestZooKeeper one = zooKeeper("one");
+                TestZooKeeper two = zooKeeper("two")) {
             UUID first = archive(one, "first", 3);
             assertThatThrownBy(() -> archive(two, "second", 2))
                     .hasMessageContaining("the archive has its history")
@@ -260,7 +248,7 @@ class ArchiveCommandsTest {
                 directory.resolve("restored").toString(),
                 "--zookeeper"
             };
-            try (EmbeddedZooKeeper empty = zooKeeper("empty")) {
+            try (TestZooKeeper empty = zooKeeper("empty")) {
                 Ran refused = Ran.command("", "archive restore", options, empty.connectString());
                 assertThat(refused.code()).as(refused.err()).isEqualTo(Admin.REFUSED);
                 assertThat(refused.err())
@@ -274,7 +262,7 @@ class ArchiveCommandsTest {
                     .contains("ZooKeeper knows another history of this group, " + second)
                     .doesNotContain("start its node instead");
 
-            delete(directory.resolve("backup/orders/" + second));
+            AdminCluster.delete(directory.resolve("backup/orders/" + second));
             Ran listed = Ran.command(
                     "", "archive list", new String[] {"--store", store(), "--zookeeper"}, two.connectString());
             assertThat(listed.out()).contains("restoredByDefault: false").doesNotContain("restoredByDefault: true");
@@ -287,7 +275,7 @@ class ArchiveCommandsTest {
     }
 
     /** Archives a group that begins with an empty directory, and returns its history. */
-    private UUID archive(EmbeddedZooKeeper zooKeeper, String data, int commands) throws Exception {
+    private UUID archive(TestZooKeeper zooKeeper, String data, int commands) throws Exception {
         try (HaNode node = node(zooKeeper, directory.resolve(data))) {
             ReplicatedLog log = join(node);
             submit(log, 0, commands);
@@ -297,16 +285,15 @@ class ArchiveCommandsTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldNameADamagedObjectAndRestoreASecondPlaceWithoutAQuestion() throws Exception {
         Files.createDirectories(directory.resolve("backup"));
-        try (EmbeddedZooKeeper zooKeeper = zooKeeper("site-a");
+        try (TestZooKeeper zooKeeper = zooKeeper("site-a");
                 HaNode node = node(zooKeeper, directory.resolve("a"))) {
             ReplicatedLog log = join(node);
             submit(log, 0, 5);
             awaitArchived(node, log.status().commitIndex());
         }
-        try (EmbeddedZooKeeper other = zooKeeper("site-b")) {
+        try (TestZooKeeper other = zooKeeper("site-b")) {
             Ran restored = Ran.command(
                     "",
                     "archive restore",

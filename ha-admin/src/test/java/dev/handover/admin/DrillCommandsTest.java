@@ -2,32 +2,38 @@ package dev.handover.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.GroupId;
+import dev.handover.TestEnvironment;
+import dev.handover.TestThread;
 import dev.handover.Tier;
 import dev.handover.continuity.DrillOptions;
-import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** An operator does a drill, and an auditor checks the records of it. */
 @Timeout(180)
-@Tag(Tier.SYSTEM)
+@Simulated
+@Tag(Tier.SLOW)
 class DrillCommandsTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
-    private HaNode node(EmbeddedZooKeeper zooKeeper, String name) throws Exception {
+    private HaNode node(TestZooKeeper zooKeeper, String name) throws Exception {
         HaNode node = TestNodes.node(name, zooKeeper.connectString(), directory.resolve(name))
                 .drills(DrillOptions.DEFAULTS.withSettle(Duration.ZERO))
                 .start();
@@ -37,7 +43,7 @@ class DrillCommandsTest {
 
     @Test
     void shouldDoADrillAndCheckItsRecords() throws Exception {
-        try (EmbeddedZooKeeper zooKeeper = TestNodes.startZooKeeper(directory.resolve("zookeeper"))) {
+        try (TestZooKeeper zooKeeper = TestZooKeeper.start(directory.resolve("zookeeper"))) {
             String[] store = {"--zookeeper", zooKeeper.connectString()};
             HaNode a = node(zooKeeper, "a");
             HaNode b = node(zooKeeper, "b");
@@ -72,6 +78,37 @@ class DrillCommandsTest {
             assertThat(exported.out()).contains("\"askedBy\":\"auditor\"").startsWith("{\"number\":1,");
             assertThat(Ran.command("", "evidence export --csv", store).out()).startsWith("\"number\",");
             check(exported.out(), exported.err().replaceAll("(?s).* ([0-9]+:[0-9a-f]{64}).*", "$1"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"exit, leader process killed", "isolate, machine or network gone"})
+    void shouldProveThatTheGroupSurvivesTheLossOfItsLeader(String kind, String failure) throws Exception {
+        CompletableFuture<Void> exit = new CompletableFuture<>();
+        try (TestZooKeeper zooKeeper = TestZooKeeper.start(directory);
+                AdminCluster cluster = new AdminCluster(directory, "g")) {
+            cluster.withStore(List.of("--zookeeper", zooKeeper.connectString()))
+                    .with(node -> node.drills(DrillOptions.DEFAULTS.withSettle(Duration.ZERO).withSupervised(true)))
+                    .with(node -> dev.handover.replication.TestNodes.exit(node, () -> exit.complete(null)));
+            for (String name : List.of("a", "b", "c")) {
+                cluster.start(name);
+                cluster.awaitInSync();
+            }
+            cluster.count(1);
+
+            TestThread<Ran> drill = TestThread.call(() -> cluster.admin("drill --group g --kind " + kind));
+            if (kind.equals("exit")) {
+                Await.get(exit);
+                dev.handover.replication.TestNodes.crash(cluster.node("a"));
+                TestEnvironment.current().sleep(Duration.ofSeconds(2).toNanos()); // the supervisor's delay
+                cluster.start("a");
+            }
+
+            Ran ran = drill.get();
+            assertThat(ran.code()).as(ran.toString()).isZero();
+            assertThat(ran.out()).contains("node: a", "kind: " + kind, "outcome: passed", "lostEntries: 0");
+            assertThat(cluster.admin("proofs").out()).contains(failure + ": measured (drill)");
+            cluster.count(2);
         }
     }
 

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A game day: drills with processes that a supervisor restarts, while they work. */
 @Timeout(240)
+@Tag(Tier.SYSTEM)
+@Tag(Tier.EXTENDED)
 class DrilledProcessesTest {
     @TempDir
     Path directory;
@@ -87,7 +89,6 @@ class DrilledProcessesTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldSurviveTheEndAndTheIsolationOfItsLeader() throws Exception {
         office.awaitDraws();
         String leader = leader();
@@ -123,7 +124,6 @@ class DrilledProcessesTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void shouldRestoreTheConnectionsWhoeverEndsInTheMiddle() throws Exception {
         Ran handOver = drill("hand-over"); // the group is whole
         assertThat(handOver.code()).as(handOver.toString()).isEqualTo(Admin.OK);

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node in a process of its own leaks memory, under each of the usual collectors. */
 @Timeout(120)
 @Tag(Tier.SYSTEM)
+@Tag(Tier.EXTENDED)
 class HeapRiskTest {
     @TempDir
     Path directory;
@@ -33,7 +34,6 @@ class HeapRiskTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void shouldFindItWithOtherCollectors() throws Exception {
         leak("-XX:+UseSerialGC", 1);
         leak("-XX:+UseParallelGC", 1);
@@ -64,30 +64,31 @@ class HeapRiskTest {
         private static final List<byte[]> KEPT = new ArrayList<>();
 
         public static void main(String[] arguments) {
-            try (RiskyNodes nodes = new RiskyNodes()) {
+            try (AdminCluster nodes = RiskWatch.cluster(Path.of(arguments[0]))) {
+                RiskWatch watch = new RiskWatch(nodes);
                 nodes.run(
                         "a",
                         () -> nodes.byHand(HaNode.builder(NodeId.of("a"))
                                 .voters("self")
                                 .transport(NettyTransport.listen("127.0.0.1", 0))
                                 .dataDirectory(Path.of(arguments[0]))));
-                System.out.println("steady: " + day(nodes, 0));
-                System.out.println("leaking: " + day(nodes, 3 * 64 * Integer.parseInt(arguments[1])));
+                System.out.println("steady: " + day(watch, 0));
+                System.out.println("leaking: " + day(watch, 3 * 64 * Integer.parseInt(arguments[1])));
                 KEPT.clear();
                 System.gc();
-                System.out.println("released: " + nodes.risks("a", Risk.Kind.HEAP_GROWS));
+                System.out.println("released: " + watch.risks("a", Risk.Kind.HEAP_GROWS));
             }
         }
 
-        private static List<Risk> day(RiskyNodes nodes, int piecesInThreeHours) {
+        private static List<Risk> day(RiskWatch watch, int piecesInThreeHours) {
             List<Risk> risks = List.of();
             for (int step = 0; step < 33 * 6; step++) {
                 if (step % 18 == 0) {
                     IntStream.range(0, piecesInThreeHours).forEach(i -> KEPT.add(new byte[16 << 10]));
                     System.gc();
                 }
-                nodes.pass(Duration.ofMinutes(10));
-                risks = nodes.risks("a", Risk.Kind.HEAP_GROWS);
+                watch.nodes().pass(Duration.ofMinutes(10));
+                risks = watch.risks("a", Risk.Kind.HEAP_GROWS);
             }
             return risks;
         }

@@ -3,18 +3,21 @@ package dev.handover.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import dev.handover.TestEnvironment;
 import dev.handover.Tier;
 import dev.handover.jobs.Jobs;
 import dev.handover.ops.OpsModel;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
+@Simulated
 @Tag(Tier.SLOW)
 class JobCommandsTest {
     private final String voters = TestNodes.voters("a");
@@ -24,24 +27,26 @@ class JobCommandsTest {
     }
 
     @Test
-    void shouldSayThatARunIgnoresItsTimeLimit(@TempDir Path directory) {
-        Semaphore socket = new Semaphore(0);
+    void shouldSayThatARunIgnoresItsTimeLimit() {
+        Path directory = SimulatedTests.directory();
+        CompletableFuture<Void> socket = TestEnvironment.current().newFuture();
         try (HaNode node = TestNodes.voter("a", voters, directory).start()) {
             Jobs.recurring(node, "export")
                     .fixedDelay(Duration.ofDays(1))
                     .timeLimit(Duration.ofMillis(200))
-                    .execute(run -> socket.acquireUninterruptibly());
+                    .execute(run -> socket.join());
             Await.until("it hangs", () -> run("job list").out().contains("state: hangs"));
             run("job pause export --by ada");
             assertThat(run("status").out())
                     .contains("critical: Job export hangs", "thread dump", "ada: job pause export");
-            socket.release();
+            socket.complete(null);
             Await.until("its end", () -> run("job list").out().contains("state: paused"));
         }
     }
 
     @Test
-    void shouldControlAJobAndShowItBeforeTheGroups(@TempDir Path directory) {
+    void shouldControlAJobAndShowItBeforeTheGroups() {
+        Path directory = SimulatedTests.directory();
         AtomicInteger runs = new AtomicInteger();
         try (HaNode node = TestNodes.voter("a", voters, directory).start();
                 OpsModel model = OpsModel.of(node)) {

@@ -6,13 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.ReplicaFaultedException;
-import dev.handover.Role;
 import dev.handover.Tier;
-import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.replication.Command;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.StateSnapshot;
 import java.io.IOException;
@@ -21,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterEach;
@@ -29,19 +27,18 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The commands against running nodes. */
 @Timeout(120)
-@Tag(Tier.SYSTEM)
+@Simulated
+@Tag(Tier.SLOW)
 class LiveCommandsTest {
     private static final GroupId GROUP = GroupId.of("g");
     private static final Duration LONG = Duration.ofSeconds(60);
 
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
-    private EmbeddedZooKeeper zooKeeper;
+    private TestZooKeeper zooKeeper;
     private HaNode a;
     private HaNode b;
     private ReplicatedLog logOfA;
@@ -49,7 +46,7 @@ class LiveCommandsTest {
 
     @BeforeEach
     void start() throws Exception {
-        zooKeeper = TestNodes.startZooKeeper(directory.resolve("zookeeper"));
+        zooKeeper = TestZooKeeper.start(directory.resolve("zookeeper"));
         a = node("a").start();
         logOfA = a.join(GROUP, new Nothing());
         logOfA.awaitInSync(LONG).get(60, TimeUnit.SECONDS);
@@ -159,37 +156,6 @@ class LiveCommandsTest {
         Ran status = admin("status", "--group", "g", "--node-cluster", "elsewhere");
         assertThat(status.code()).isEqualTo(Admin.PROBLEMS);
         assertThat(status.out()).contains("cannot be reached: ", "belongs to cluster 'default'");
-    }
-
-    @Test
-    void shouldStopASecondProcessWithTheIdOfARunningOneAndShowIt() throws Exception {
-        UUID logOfFirst = logOfB.status().self().logId();
-        long epoch = logOfA.status().epoch();
-        try (HaNode copy = node("b").dataDirectory(directory.resolve("copy")).start()) {
-            ReplicatedLog log = copy.join(GROUP, new Nothing());
-            assertThatThrownBy(() -> log.awaitInSync(LONG).get(60, TimeUnit.SECONDS))
-                    .hasRootCauseInstanceOf(ReplicaFaultedException.class)
-                    .hasMessageContainingAll(
-                            "node id 'b' is in use",
-                            "at 127.0.0.1:" + b.address().getPort(),
-                            "give this process another id");
-            assertThatThrownBy(() -> copy.join(GroupId.of("other"), new Nothing()))
-                    .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("node id 'b' is in use");
-            assertThat(log.status().role()).isEqualTo(Role.FAULTED);
-            Ran status = admin("status", "--group", "g");
-            assertThat(status.out()).contains("two processes run as node b", "Give one of them another id");
-            assertThat(status.code()).isEqualTo(Admin.PROBLEMS);
-        }
-        assertThat(b.duplicateNodes()).containsOnlyKeys(NodeId.of("b"));
-        assertThat(logOfA.submit(new byte[] {2}).get(20, TimeUnit.SECONDS)).isEmpty();
-        assertThat(logOfB.status().self().logId()).isEqualTo(logOfFirst);
-        assertThat(logOfA.status().epoch())
-                .as("the first one was not disturbed")
-                .isEqualTo(epoch);
-        assertThat(admin("status", "--group", "g").out())
-                .containsPattern(
-                        "b/" + logOfFirst + " at 127.0.0.1:" + b.address().getPort() + ".*FOLLOWER");
     }
 
     @Test

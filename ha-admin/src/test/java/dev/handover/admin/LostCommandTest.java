@@ -9,6 +9,8 @@ import dev.handover.ProjectFiles;
 import dev.handover.Tier;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import dev.handover.replication.StateMachine;
 import dev.handover.shared.SharedState;
 import java.io.IOException;
@@ -19,16 +21,15 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A site takes over while the other one has commands of its own, which are then read there. */
 @Timeout(180)
-@Tag(Tier.SYSTEM)
+@Simulated
+@Tag(Tier.SLOW)
 class LostCommandTest {
     private static final GroupId ORDERS = GroupId.of("orders");
 
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
     private final String[] sites = TestNodes.voters("a", "b").split(",", -1);
 

@@ -8,55 +8,50 @@ import dev.handover.ProjectFiles;
 import dev.handover.Tier;
 import dev.handover.continuity.Profiles;
 import dev.handover.continuity.Trouble;
-import dev.handover.harness.Program;
 import dev.handover.ops.OpsItem;
 import dev.handover.ops.OpsLevel;
 import dev.handover.ops.OpsVerdict;
 import dev.handover.ops.OpsVerdict.Problem;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
+@Simulated
+@Tag(Tier.SYSTEM)
 class PlanCommandTest {
     private static final int LINES_OF_A_PAGE = 55;
 
-    @TempDir
-    Path directory;
+    private static List<String> typed;
+
+    private final Path directory = SimulatedTests.directory();
+
+    /** The shell runs in real time, before the simulation. */
+    @BeforeAll
+    static void readTheManual(@TempDir Path work) throws Exception {
+        String text = ProjectFiles.section("operations/prevention.md", "Recovery plan");
+        String manual = text.split("```(sh)?\n", -1)[1];
+        typed = PlanTextTest.words(work, manual.replace("> recovery-plan.md", "").replaceFirst("a=\\S+", "VOTERS"));
+    }
 
     private static String timeless(String plan) {
         return plan.replaceFirst("(?m)^Written at .*$", "");
     }
 
-    /** Returns what a shell makes of these words, or of this command if {@code ha-admin} prints its arguments. */
-    private List<String> words(String command) throws Exception {
-        Path script =
-                Files.writeString(directory.resolve("words.sh"), "ha-admin() { printf '%s\\0' \"$@\"; }\n" + command);
-        String printed = Program.of("bash", script.toString())
-                .errorsTo(directory.resolve("words.log"))
-                .succeed();
-        List<String> words = List.of(printed.split("\0", -1));
-        return words.subList(0, words.size() - 1);
-    }
-
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldDescribeTheClusterAndChangeOnlyWithIt() throws Exception {
         String voters = TestNodes.voters("a", "b", "c");
-        String text = ProjectFiles.section("operations/prevention.md", "Recovery plan");
-        String manual = text.split("```(sh)?\n", -1)[1];
-        List<String> typed = words(manual.replace("> recovery-plan.md", "").replaceFirst("a=\\S+", voters));
         String[] options = typed.subList(3, typed.size()).toArray(String[]::new);
-        assertThat(typed).startsWith("plan", "--voters", voters);
-        try (PlannedCluster cluster = new PlannedCluster(directory, List.of("--voters", voters), true, "orders")) {
+        assertThat(typed).startsWith("plan", "--voters", "VOTERS");
+        try (AdminCluster cluster = AdminCluster.planned(directory, List.of("--voters", voters), true, "orders")) {
             for (String node : List.of("a", "b", "c")) {
                 cluster.start(node);
             }
@@ -64,7 +59,7 @@ class PlanCommandTest {
 
             String plan = cluster.plan(options);
             Files.writeString(ProjectFiles.ROOT.resolve("ha-admin/target/recovery-plan.md"), plan);
-            assertThat(plan).matches("[ -~\n]*").doesNotContain(PlannedCluster.SECRET, "What this plan lacks");
+            assertThat(plan).matches("[ -~\n]*").doesNotContain(AdminCluster.SECRET, "What this plan lacks");
             assertThat(section(plan, "What runs where"))
                     .contains(
                             "it's \\$HOME \\| \\`data\\` \\*/b |",
@@ -120,10 +115,10 @@ class PlanCommandTest {
     }
 
     /** Compares the pages of two nodes, the status and the plan, with a problem that only one node sees. */
-    private static void assertSameVerdict(PlannedCluster cluster, String title) throws Exception {
+    private static void assertSameVerdict(AdminCluster cluster, String title) throws Exception {
         cluster.model("b").items(() -> List.of(new OpsItem("queues", "mail", OpsLevel.WARN, "long", new TreeMap<>())));
         Await.until(
-                PlannedCluster.LONG,
+                AdminCluster.LONG,
                 () -> "the pages agree: " + verdict(cluster, "a") + verdict(cluster, "b"),
                 () -> verdict(cluster, "a").equals(verdict(cluster, "b")));
         OpsVerdict shown = verdict(cluster, "a");
@@ -143,15 +138,14 @@ class PlanCommandTest {
         }
     }
 
-    private static OpsVerdict verdict(PlannedCluster cluster, String node) {
+    private static OpsVerdict verdict(AdminCluster cluster, String node) {
         return cluster.model(node).snapshot().verdict();
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldSayPlainlyThatThereIsNoArchive() throws Exception {
         List<String> store = List.of("--voters", TestNodes.voters("a"));
-        try (PlannedCluster cluster = new PlannedCluster(directory, store, false, "orders")) {
+        try (AdminCluster cluster = AdminCluster.planned(directory, store, false, "orders")) {
             cluster.start("a");
             cluster.count(1);
 
@@ -161,42 +155,5 @@ class PlanCommandTest {
             assertThat(plan).doesNotContain(" --archive ");
             assertThat(cluster.admin("plan").err()).contains("The plan is not complete", "--start");
         }
-    }
-
-    @Test
-    @Tag(Tier.SYSTEM)
-    void shouldQuoteAnyWordForTheShell() throws Exception {
-        Random random = new Random(5);
-        int[] characters =
-                "a /'\"$`\\\n\t*?;&|<>(){}[]!#~=-7ü\uD83D\uDE00".codePoints().toArray();
-        List<String> all = new ArrayList<>();
-        for (int i = 0; i < 1000; i++) {
-            int[] word = random.ints(random.nextInt(6), 0, characters.length)
-                    .map(at -> characters[at])
-                    .toArray();
-            all.add(new String(word, 0, word.length));
-        }
-        String line = all.stream().map(PlanShell::quoted).collect(Collectors.joining(" "));
-
-        assertThat(line).matches("[ -~]*");
-        assertThat(words("ha-admin " + line)).isEqualTo(all);
-    }
-
-    @Test
-    void shouldKeepNamesFromBecomingMarkup() {
-        Markdown out = new Markdown();
-        out.table(
-                List.of("name"),
-                List.of(List.of(Markdown.text("a\\|b\n# <i>[x](y)ü")), List.of(Markdown.code("a|`b"))));
-        out.list(List.of(Markdown.text("1. first")));
-        out.block("sh", "a\n```\nb");
-
-        assertThat(out.toString().lines())
-                .containsSubsequence(
-                        "| a\\\\\\|b\\\\n\\# \\<i\\>\\[x\\](y)&#252; |",
-                        "| a\\|\\`b |",
-                        "- 1\\. first",
-                        "````sh",
-                        "````");
     }
 }

@@ -31,17 +31,17 @@ final class PlanReader implements AutoCloseable {
             Pattern.compile("(?ms)^\\*\\*Step \\d+\\.\\*\\* (.*?)$|^```sh\n(?:# node (\\w+)[^\n]*\n)?(.*?)\n```$");
     private static final Pattern GIVEN = Pattern.compile("`(start|stop) (\\w+)`");
 
-    private final PlannedCluster cluster;
+    private final AdminCluster cluster;
     private final Path work;
     private final Child shell;
     private final List<String> together = new ArrayList<>();
     private int commands;
 
-    PlanReader(PlannedCluster cluster, Path work) throws IOException {
+    PlanReader(AdminCluster cluster, Path work) throws IOException {
         this.cluster = cluster;
         this.work = Files.createDirectories(work);
         writeJar();
-        Files.writeString(work.resolve("archive-keys.txt"), PlannedCluster.KEY + "\n");
+        Files.writeString(work.resolve("archive-keys.txt"), AdminCluster.KEY + "\n");
         shell = Program.of("bash")
                 .in(work)
                 .firstInPath(Path.of(Program.JAVA).getParent())
@@ -134,7 +134,7 @@ final class PlanReader implements AutoCloseable {
         shell.writeLine(
                 "mkfifo %1$s.in; {\n%2$s\n} 0<> %1$s.in >> %1$s.out 2>&1; echo $? > %1$s.new; mv %1$s.new %1$s.code"
                         .formatted(name, command));
-        Await.until(PlannedCluster.LONG, () -> command, () -> Files.exists(code) || !shell.isAlive());
+        Await.until(AdminCluster.LONG, () -> command, () -> Files.exists(code) || !shell.isAlive());
         String printed = Files.readString(out);
         assertThat(code).as("%s%n%s", command, printed).hasContent("0");
         return printed;

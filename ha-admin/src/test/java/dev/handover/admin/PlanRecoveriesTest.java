@@ -17,26 +17,29 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Each recovery is done with nothing but the commands of a plan that was written before the loss. */
 @Timeout(600)
+@Tag(Tier.SYSTEM)
 class PlanRecoveriesTest {
     private static final List<String> ALL = List.of("a", "b", "c");
+
+    private final String[] sites = TestNodes.voters("a", "b").split(",", -1);
 
     @TempDir
     Path directory;
 
-    private PlannedCluster started(List<String> store, List<String> nodes, String... groups) throws Exception {
-        PlannedCluster cluster = new PlannedCluster(directory, store, true, groups);
+    private AdminCluster started(List<String> store, List<String> nodes, String... groups) throws Exception {
+        AdminCluster cluster = AdminCluster.planned(directory, store, true, groups);
         for (String node : nodes) {
             cluster.start(node);
         }
         return cluster;
     }
 
-    private PlannedCluster withVoters(List<String> nodes, String... groups) throws Exception {
+    private AdminCluster withVoters(List<String> nodes, String... groups) throws Exception {
         return started(List.of("--voters", TestNodes.voters(nodes.toArray(String[]::new))), nodes, groups);
     }
 
     private void restoreWholeCluster(List<String> nodes, String... groups) throws Exception {
-        try (PlannedCluster cluster = withVoters(nodes, groups);
+        try (AdminCluster cluster = withVoters(nodes, groups);
                 PlanReader stranger = new PlanReader(cluster, directory.resolve("work"))) {
             cluster.count(1);
             cluster.count(2);
@@ -54,23 +57,22 @@ class PlanRecoveriesTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldRestoreALostClusterOfOneNode() throws Exception {
         restoreWholeCluster(List.of("a"), "orders");
     }
 
     @Test
-    @Tag(Tier.LONG)
+    @Tag(Tier.EXTENDED)
     void shouldRestoreALostClusterOfThreeVoters() throws Exception {
         restoreWholeCluster(ALL, "orders", "stock");
     }
 
     @Test
-    @Tag(Tier.LONG)
+    @Tag(Tier.EXTENDED)
     void shouldRestoreALostPairAndItsWitness() throws Exception {
         String voters = TestNodes.voters("a", "b", "w");
         HaNode witness = TestNodes.witness("w", voters, directory.resolve("w"));
-        try (PlannedCluster cluster = started(List.of("--voters", voters), List.of("a", "b"), "orders");
+        try (AdminCluster cluster = started(List.of("--voters", voters), List.of("a", "b"), "orders");
                 PlanReader stranger = new PlanReader(cluster, directory.resolve("work"))) {
             cluster.count(1);
             String plan = cluster.plan(PlanReader.OPTIONS);
@@ -92,9 +94,9 @@ class PlanRecoveriesTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
+    @Tag(Tier.EXTENDED)
     void shouldRecoverFromALostNodeALostDiskAndLostVoters() throws Exception {
-        try (PlannedCluster cluster = withVoters(ALL, "orders");
+        try (AdminCluster cluster = withVoters(ALL, "orders");
                 PlanReader stranger = new PlanReader(cluster, directory.resolve("work"))) {
             cluster.count(1);
             String plan = cluster.plan(PlanReader.OPTIONS);
@@ -122,9 +124,9 @@ class PlanRecoveriesTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
+    @Tag(Tier.EXTENDED)
     void shouldRecoverFromLostVotersWithTheCommandOfThePage() throws Exception {
-        try (PlannedCluster cluster = withVoters(ALL, "orders");
+        try (AdminCluster cluster = withVoters(ALL, "orders");
                 PlanReader stranger = new PlanReader(cluster, directory.resolve("work"))) {
             cluster.count(1);
             stranger.prepare(cluster.plan());
@@ -155,11 +157,11 @@ class PlanRecoveriesTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
+    @Tag(Tier.EXTENDED)
     void shouldRecoverFromALostZooKeeperAndALostCluster() throws Exception {
         EmbeddedZooKeeper zooKeeper = TestNodes.startZooKeeper(directory.resolve("zookeeper"));
         String servers = zooKeeper.connectString();
-        try (PlannedCluster cluster = started(List.of("--zookeeper", servers), List.of("a", "b"), "orders", "stock");
+        try (AdminCluster cluster = started(List.of("--zookeeper", servers), List.of("a", "b"), "orders", "stock");
                 PlanReader stranger = new PlanReader(cluster, directory.resolve("work"))) {
             cluster.count(1);
             String plan = cluster.plan(PlanReader.OPTIONS);
@@ -190,5 +192,41 @@ class PlanRecoveriesTest {
                 .start();
         empty.awaitServing(Duration.ofSeconds(60));
         return empty;
+    }
+
+    @Test
+    @Tag(Tier.EXTENDED)
+    void shouldTakeOverAndSwitchBackByThePlan() throws Exception {
+        try (AdminCluster first = site(0, "a");
+                AdminCluster second = site(1, "b");
+                PlanReader stranger = new PlanReader(second, directory.resolve("work"))) {
+            first.count(1);
+            second.awaitInSync();
+            String[] parts = section(second.plan(), PlanRecoveries.OTHER_SITE).split("When the other site is back", -1);
+            stranger.prepare(second.plan());
+            first.loseDisk("a");
+            awaitDone(second, "site take-over --dry-run");
+
+            stranger.follow(parts[0], node -> true);
+            second.count(2);
+
+            first.start("a");
+            awaitDone(second, "site status");
+            stranger.type(parts[1].replaceFirst("(?s).*```sh\n(.*?)\n```.*", "$1"));
+            first.awaitInSync();
+            awaitDone(first, "site status");
+            first.count(3);
+        }
+    }
+
+    private static void awaitDone(AdminCluster site, String command) throws Exception {
+        Await.until(command, () -> site.admin(command).code() == Admin.OK);
+    }
+
+    private AdminCluster site(int number, String node) throws Exception {
+        AdminCluster site = AdminCluster.planned(directory, List.of("--voters", sites[number]), false, "orders")
+                .withOtherSite(sites[1 - number], number == 1);
+        site.start(node);
+        return site;
     }
 }

@@ -171,6 +171,7 @@ class PostgresCommandsTest {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldRecoverNodesWithDisksFromARestoredAndFromALostDatabase() throws Exception {
         ReplicatedLog first = withDisk("a");
         add(first, 1);
@@ -193,6 +194,7 @@ class PostgresCommandsTest {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldRecoverFromTheLastCopy() throws Exception {
         ReplicatedLog first = withDisk("a");
         add(first, 1);
@@ -310,6 +312,7 @@ class PostgresCommandsTest {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldKeepNodesWithTheSameIdsOnACopyApart() throws Exception {
         ReplicatedLog production = withDisk("a");
         add(production, 7);

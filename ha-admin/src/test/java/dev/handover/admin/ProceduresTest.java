@@ -5,17 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
+import dev.handover.TestEnvironment;
+import dev.handover.TestThread;
 import dev.handover.Tier;
-import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
-import java.io.IOException;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,27 +29,26 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Procedures of the manual, carried out as they are written there. */
 @Timeout(180)
-@Tag(Tier.SYSTEM)
+@Simulated
+@Tag(Tier.SLOW)
 class ProceduresTest {
     private static final GroupId GROUP = GroupId.of("g");
     private static final Duration LONG = Duration.ofSeconds(60);
 
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
     private final Map<String, Replica> running = new ConcurrentHashMap<>();
-    private EmbeddedZooKeeper zooKeeper;
+    private TestZooKeeper zooKeeper;
 
     /** One node with the numbers that its state machine has applied, and how often. */
     private record Replica(HaNode node, ReplicatedLog log, Map<Long, Integer> applied) {}
 
     @BeforeEach
     void startZooKeeper() throws Exception {
-        zooKeeper = TestNodes.startZooKeeper(directory.resolve("zookeeper"));
+        zooKeeper = TestZooKeeper.start(directory.resolve("zookeeper"));
     }
 
     @AfterEach
@@ -73,7 +72,7 @@ class ProceduresTest {
                 startInSync(name);
             }
             stop("b");
-            delete(directory.resolve("b"));
+            AdminCluster.delete(directory.resolve("b"));
             startInSync("b");
             writer.awaitMore();
 
@@ -101,11 +100,11 @@ class ProceduresTest {
         startInSync("a").log().submit(command(1)).get(60, TimeUnit.SECONDS);
         stop("a");
         Path backup = directory.resolve("backup");
-        copy(directory.resolve("a"), backup);
+        AdminCluster.copy(directory.resolve("a"), backup);
         startInSync("a").log().submit(command(2)).get(60, TimeUnit.SECONDS);
         stop("a");
-        delete(directory.resolve("a"));
-        copy(backup, directory.resolve("a"));
+        AdminCluster.delete(directory.resolve("a"));
+        AdminCluster.copy(backup, directory.resolve("a"));
         String log = directory.resolve("a/g").toString();
 
         Ran refused = admin("g\n", "force-recover", log);
@@ -171,34 +170,19 @@ class ProceduresTest {
         return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
     }
 
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> all = Files.walk(from)) {
-            for (Path path : all.toList()) {
-                Files.copy(path, to.resolve(from.relativize(path).toString()));
-            }
-        }
-    }
-
-    private static void delete(Path root) throws IOException {
-        try (Stream<Path> all = Files.walk(root)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
-    }
-
     /** Writes one number after the other, through any node that runs, and keeps those that were acknowledged. */
     private final class Writer implements AutoCloseable {
         private final Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
-        private final Thread thread = new Thread(this::write, "writer");
+        private final TestThread<Void> thread;
         private volatile boolean stopped;
 
         Writer() {
-            thread.start();
+            thread = TestThread.run(this::write);
         }
 
-        private void write() {
+        private void write() throws InterruptedException {
             for (long number = 1; !stopped; number++) {
+                TestEnvironment.current().sleep(TimeUnit.MILLISECONDS.toNanos(2));
                 for (Replica replica : running.values()) {
                     try {
                         replica.log().submit(command(number)).get(60, TimeUnit.SECONDS);
@@ -216,10 +200,9 @@ class ProceduresTest {
             Await.until("further writes are acknowledged", () -> acknowledged.size() >= before + 20);
         }
 
-        void stop() throws InterruptedException {
+        void stop() throws Exception {
             stopped = true;
-            thread.join(LONG.toMillis());
-            assertThat(thread.isAlive()).isFalse();
+            thread.get();
         }
 
         @Override

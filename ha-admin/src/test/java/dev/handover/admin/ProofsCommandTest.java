@@ -8,27 +8,27 @@ import dev.handover.NodeId;
 import dev.handover.Tier;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Failure;
-import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** An auditor asks what the application has survived. */
 @Timeout(180)
-@Tag(Tier.SYSTEM)
+@Simulated
+@Tag(Tier.SLOW)
 class ProofsCommandTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
-    private HaNode node(EmbeddedZooKeeper zooKeeper, String name) {
+    private HaNode node(TestZooKeeper zooKeeper, String name) {
         return TestNodes.node(name, zooKeeper.connectString(), directory.resolve(name))
                 .start();
     }
@@ -41,7 +41,7 @@ class ProofsCommandTest {
 
     @Test
     void shouldShowAHandOverThatTheNodesHaveRecorded() throws Exception {
-        try (EmbeddedZooKeeper zooKeeper = TestNodes.startZooKeeper(directory.resolve("zookeeper"))) {
+        try (TestZooKeeper zooKeeper = TestZooKeeper.start(directory.resolve("zookeeper"))) {
             String[] store = {"--zookeeper", zooKeeper.connectString()};
             assertThat(Ran.command("", "proofs", store).out())
                     .contains("planned hand-over: unproven", "leader process killed: unproven");

@@ -29,8 +29,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The program and the commands of the blue-green guides, as they stand there, on PostgreSQL. */
-@Tag(Tier.SYSTEM)
 @Timeout(400)
+@Tag(Tier.SYSTEM)
+@Tag(Tier.EXTENDED)
 class ReleasePipelineTest {
     private static final Path GUIDE = Path.of("../docs/guides/blue-green.md");
     private static final String CLASSES = System.getProperty("java.class.path");

@@ -8,6 +8,8 @@ import dev.handover.Tier;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,30 +19,28 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Carries out what commands, nodes and docs/operations/runbook.md say about directories, with both configuration
  * stores.
  */
 @Timeout(240)
-@Tag(Tier.SYSTEM)
+@Simulated
+@Tag(Tier.SLOW)
 class RemediesTest {
     private static final GroupId GROUP = GroupId.of("orders");
     private static final List<String> ALL = List.of("a", "b", "c");
     private static final String YES = "--yes-i-lose-data=orders";
 
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
     private final List<HaNode> witnesses = new ArrayList<>();
     private final String voters = TestNodes.voters("a", "b", "c");
-    private PlannedCluster cluster;
+    private AdminCluster cluster;
 
     @AfterEach
     void close() {
@@ -55,7 +55,7 @@ class RemediesTest {
         long before = stopAll();
         Files.move(cluster.data("a").resolve("orders"), directory.resolve("lost"));
         startWitnesses();
-        Path keys = Files.writeString(directory.resolve("keys"), PlannedCluster.KEY);
+        Path keys = Files.writeString(directory.resolve("keys"), AdminCluster.KEY);
         String restored = done(
                 "archive restore --group orders --node a " + YES,
                 "--store=file:" + directory.resolve("it's the backup"),
@@ -91,7 +91,7 @@ class RemediesTest {
                     .read(Consistency.LINEARIZABLE, () -> "it has all commands")
                     .get();
             cluster.stop(node);
-            copy(cluster.data(node), directory.resolve("snapshot-" + node));
+            AdminCluster.copy(cluster.data(node), directory.resolve("snapshot-" + node));
             cluster.start(node);
             cluster.count(++commands);
         }
@@ -106,7 +106,7 @@ class RemediesTest {
         long before = stopAll();
         for (String node : ALL) {
             rollBack(node);
-            PlannedCluster.delete(cluster.data(node).resolve("_voter"));
+            AdminCluster.delete(cluster.data(node).resolve("_voter"));
         }
         startWitnesses();
         String recovered = done(
@@ -120,7 +120,7 @@ class RemediesTest {
     }
 
     private void begin() throws Exception {
-        cluster = new PlannedCluster(directory, List.of("--voters", voters), true, "orders")
+        cluster = AdminCluster.planned(directory, List.of("--voters", voters), true, "orders")
                 .withFailureTimeout(Duration.ofSeconds(1));
         startAll();
         cluster.count(1);
@@ -134,7 +134,7 @@ class RemediesTest {
         cluster.stop(node);
         Files.move(
                 cluster.data(node).resolve("orders"),
-                Files.createTempDirectory(directory, "aside").resolve("orders"));
+                cluster.newPlace());
     }
 
     private String refusalOf(String node) throws Exception {
@@ -194,14 +194,6 @@ class RemediesTest {
 
     private void rollBack(String node) throws IOException {
         cluster.loseDisk(node);
-        copy(directory.resolve("snapshot-" + node), cluster.data(node));
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> all = Files.walk(from)) {
-            for (Path path : all.toList()) {
-                Files.copy(path, to.resolve(from.relativize(path).toString()));
-            }
-        }
+        AdminCluster.copy(directory.resolve("snapshot-" + node), cluster.data(node));
     }
 }

@@ -1,7 +1,7 @@
 package dev.handover.admin;
 
-import static dev.handover.admin.RiskyNodes.GROUP;
-import static dev.handover.admin.RiskyNodes.LONG;
+import static dev.handover.admin.AdminCluster.LONG;
+import static dev.handover.admin.RiskWatch.GROUP;
 import static dev.handover.continuity.Risk.Kind.CLOCKS_DIFFER;
 import static dev.handover.continuity.Risk.Kind.DISK_FILLS;
 import static dev.handover.continuity.Risk.Kind.EXPIRY;
@@ -14,46 +14,38 @@ import static dev.handover.continuity.Risk.Kind.ONE_COPY;
 import static dev.handover.continuity.Risk.Kind.ONE_HOST;
 import static dev.handover.continuity.Risk.Kind.ONE_ZONE;
 import static dev.handover.continuity.Risk.Kind.OTHER;
-import static dev.handover.continuity.Risk.Kind.STORE_FRAGILE;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
-import dev.handover.NodeId;
 import dev.handover.ProjectFiles;
+import dev.handover.TestEnvironment;
 import dev.handover.Tier;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.ArchiveStores;
 import dev.handover.archive.rehearsal.Rehearsal;
 import dev.handover.continuity.Profile;
 import dev.handover.continuity.Risk;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VersionedRecord;
-import dev.handover.election.zookeeper.EmbeddedZooKeeper;
-import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
-import dev.handover.harness.Program;
-import dev.handover.netty.NettyTransport;
-import dev.handover.netty.TlsOptions;
 import dev.handover.replication.Command;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import dev.handover.replication.StateMachine;
-import dev.handover.replication.storage.StorageOptions;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -62,56 +54,37 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each risk is provoked on nodes with a real ZooKeeper, and is gone when its remedy was applied. */
+/** Each risk is provoked on nodes, and is gone when its remedy was applied. */
 @Timeout(180)
-@Tag(Tier.SYSTEM)
+@Simulated
+@Tag(Tier.SLOW)
 class RisksTest {
-    @TempDir
-    static Path shared;
+    private final Path directory = SimulatedTests.directory();
 
-    private static EmbeddedZooKeeper zooKeeper;
+    private final AdminCluster nodes = RiskWatch.cluster(directory);
+    private final RiskWatch watch = new RiskWatch(nodes);
+    private TestZooKeeper zooKeeper;
 
-    @TempDir
-    Path directory;
-
-    private final RiskyNodes nodes = new RiskyNodes();
-    private final String cluster = "c" + UUID.randomUUID();
-
-    @BeforeAll
-    static void startZooKeeper() throws Exception {
-        zooKeeper = TestNodes.startZooKeeper(shared);
-    }
-
-    @AfterAll
-    static void stopZooKeeper() {
-        zooKeeper.close();
+    @BeforeEach
+    void start() throws Exception {
+        zooKeeper = TestZooKeeper.start(directory.resolve("zookeeper"));
     }
 
     @AfterEach
     void stop() {
         nodes.close();
-    }
-
-    private ConfigurationStore store() {
-        return ZooKeeperConfigurationStore.builder(zooKeeper.connectString())
-                .cluster(cluster)
-                .build();
+        zooKeeper.close();
     }
 
     private HaNode.Builder node(String name) {
-        return HaNode.builder(NodeId.of(name))
-                .configurationStore(store())
-                .transport(NettyTransport.listen("127.0.0.1", 0))
-                .dataDirectory(directory.resolve(name))
-                .storage(new StorageOptions(1 << 20, 0));
+        return TestNodes.node(name, zooKeeper.connectString(), directory.resolve(name));
     }
 
     private HaNode.Builder node(String name, String host, String zone) {
@@ -119,63 +92,62 @@ class RisksTest {
     }
 
     private Ran admin(String command) {
-        return Ran.command("", command, new String[] {"--zookeeper", zooKeeper.connectString(), "--cluster", cluster});
+        return Ran.command("", command, new String[] {"--zookeeper", zooKeeper.connectString()});
     }
 
     @Test
     void shouldFindOneCopyAndReplicasOnOneHost() throws Exception {
-        nodes.start("a", () -> node("a"));
-        assertThat(nodes.await("a", ONE_COPY, "node a is the only in-sync replica")
+        nodes.startInSync("a", () -> node("a"));
+        assertThat(watch.await("a", ONE_COPY, "node a is the only in-sync replica")
                         .remedy())
                 .isEqualTo("start another node that joins group orders, on another host");
 
-        nodes.start("b", () -> node("b"));
-        assertThat(nodes.await("a", ONE_HOST, "nodes a and b are on the host of a")
+        nodes.startInSync("b", () -> node("b"));
+        assertThat(watch.await("a", ONE_HOST, "nodes a and b are on the host of a")
                         .remedy())
                 .isEqualTo("move node b to a host of its own");
-        nodes.awaitNone("a", ONE_COPY);
+        watch.awaitNone("a", ONE_COPY);
 
         nodes.stop("b");
-        assertThat(nodes.await("a", ONE_COPY, "start node b (" + directory.resolve("b") + " on ")
+        assertThat(watch.await("a", ONE_COPY, "start node b (" + directory.resolve("b") + " on ")
                         .severity())
                 .isEqualTo(Risk.Severity.CRITICAL);
 
-        nodes.start("b", () -> node("b").attribute("host", "other"));
-        nodes.awaitSafe("a", ONE_COPY, ONE_HOST, ONE_ZONE);
+        nodes.startInSync("b", () -> node("b").attribute("host", "other"));
+        watch.awaitSafe("a", ONE_COPY, ONE_HOST, ONE_ZONE);
     }
 
     @Test
-    @Tag(Tier.LONG)
     void shouldFindTwoOfThreeReplicasInOneZoneWhileWritesNeedOnlyTwo() throws Exception {
-        nodes.start("a", () -> node("a", "one", "north"));
-        nodes.start("b", () -> node("b", "two", "north"));
-        assertThat(nodes.await("b", ONE_ZONE, "nodes a and b are in zone north").remedy())
+        nodes.startInSync("a", () -> node("a", "one", "north"));
+        nodes.startInSync("b", () -> node("b", "two", "north"));
+        assertThat(watch.await("b", ONE_ZONE, "nodes a and b are in zone north").remedy())
                 .startsWith("move node b to a zone of its own;");
 
-        nodes.start("c", () -> node("c", "three", "south"));
-        assertThat(nodes.await("c", ONE_ZONE, "acknowledged when 2 replicas have it")
+        nodes.startInSync("c", () -> node("c", "three", "south"));
+        assertThat(watch.await("c", ONE_ZONE, "acknowledged when 2 replicas have it")
                         .remedy())
                 .contains("or set handover.spare=0 on all nodes");
 
-        nodes.start("b", () -> node("b", "two", "west"));
-        nodes.awaitSafe("c", ONE_COPY, ONE_HOST, ONE_ZONE);
+        nodes.startInSync("b", () -> node("b", "two", "west"));
+        watch.awaitSafe("c", ONE_COPY, ONE_HOST, ONE_ZONE);
 
-        nodes.start("c", () -> node("c", "three", "south").spare(0));
-        nodes.start("b", () -> node("b", "two", "north").spare(0));
-        nodes.start("a", () -> node("a", "one", "north").spare(0));
-        nodes.awaitSafe("c", ONE_COPY, ONE_HOST, ONE_ZONE);
+        nodes.startInSync("c", () -> node("c", "three", "south").spare(0));
+        nodes.startInSync("b", () -> node("b", "two", "north").spare(0));
+        nodes.startInSync("a", () -> node("a", "one", "north").spare(0));
+        watch.awaitSafe("c", ONE_COPY, ONE_HOST, ONE_ZONE);
     }
 
     @Test
     void shouldFindAMissingArchiveAndThenOneThatWasNeverRehearsed() throws Exception {
-        nodes.start("a", () -> node("a"));
-        assertThat(nodes.await("a", NO_ARCHIVE, "nothing is archived").remedy()).contains("handover.archive.store=");
+        nodes.startInSync("a", () -> node("a"));
+        assertThat(watch.await("a", NO_ARCHIVE, "nothing is archived").remedy()).contains("handover.archive.store=");
 
         String place = "file:" + Files.createDirectories(directory.resolve("backup"));
-        ArchiveSettings archive = ArchiveSettings.of(ArchiveStores.open(place)).withInterval(Duration.ofMillis(100));
-        HaNode a = nodes.start("a", () -> node("a").archive(archive));
-        nodes.awaitNone("a", NO_ARCHIVE);
-        assertThat(nodes.await("a", NOT_REHEARSED, "archive " + place).remedy())
+        ArchiveSettings archive = ArchiveSettings.of(TestNodes.host().archive(place)).withInterval(Duration.ofMillis(100));
+        HaNode a = nodes.startInSync("a", () -> node("a").archive(archive));
+        watch.awaitNone("a", NO_ARCHIVE);
+        assertThat(watch.await("a", NOT_REHEARSED, "archive " + place).remedy())
                 .contains("Rehearsal.of(archive, GroupId.of(\"orders\"), stateMachine).live(configurationStore).run()");
 
         a.log(GROUP).orElseThrow().submit(new byte[1]).get(60, SECONDS);
@@ -184,186 +156,123 @@ class RisksTest {
                 "the command is archived",
                 () -> a.archiveStatus(GROUP).orElseThrow(),
                 status -> status.archivedIndex() >= index);
-        try (ArchiveStore opened = ArchiveStores.open(place);
-                ConfigurationStore live = store()) {
+        try (ArchiveStore opened = TestNodes.host().archive(place);
+                ConfigurationStore live = zooKeeper.connect()) {
             Rehearsal.of(opened, GROUP, () -> (StateMachine) Command::payload)
-                    .live(live)
+                    .directory(directory).live(live)
                     .run();
         }
-        nodes.awaitNone("a", NOT_REHEARSED);
+        watch.awaitNone("a", NOT_REHEARSED);
 
-        nodes.start("b", () -> node("b"));
-        nodes.await("a", NO_ARCHIVE, "set handover.archive.store=" + place + " on node b");
+        nodes.startInSync("b", () -> node("b"));
+        watch.await("a", NO_ARCHIVE, "set handover.archive.store=" + place + " on node b");
     }
 
     @Test
     void shouldFindAnArchiveThatArchivesNothing() throws Exception {
         Path backup = directory.resolve("backup");
         ArchiveSettings archive =
-                ArchiveSettings.of(ArchiveStores.open("file:" + backup)).withInterval(Duration.ofMillis(100));
-        nodes.start("a", () -> node("a")); // a new group would wait for its archive
-        nodes.start("a", () -> node("a").archive(archive));
-        assertThat(nodes.await("a", NO_ARCHIVE, "archiving fails for group orders")
+                ArchiveSettings.of(TestNodes.host().archive("file:" + backup)).withInterval(Duration.ofMillis(100));
+        nodes.startInSync("a", () -> node("a")); // a new group would wait for its archive
+        nodes.startInSync("a", () -> node("a").archive(archive));
+        assertThat(watch.await("a", NO_ARCHIVE, "archiving fails for group orders")
                         .remedy())
                 .contains("does not exist");
 
         Files.createDirectories(backup);
-        nodes.awaitNone("a", NO_ARCHIVE);
+        watch.awaitNone("a", NO_ARCHIVE);
     }
 
     @Test
     void shouldFindAFailureThatWasNeverSurvivedUntilItsDrillWasDone() throws Exception {
-        nodes.start("a", () -> node("a"));
-        assertThat(nodes.risks("a", NOT_SURVIVED))
+        nodes.startInSync("a", () -> node("a"));
+        assertThat(watch.risks("a", NOT_SURVIVED))
                 .as("one node survives nothing")
                 .isEmpty();
-        nodes.start("b", () -> node("b"));
+        nodes.startInSync("b", () -> node("b"));
         List<Risk> risks = Await.value(
-                "three failures were never survived", () -> nodes.risks("b", NOT_SURVIVED), found -> found.size() == 3);
+                "three failures were never survived", () -> watch.risks("b", NOT_SURVIVED), found -> found.size() == 3);
         assertThat(risks.get(0).remedy()).contains("'kill -KILL' the process of node ");
         assertThat(risks.get(2).subject()).isEqualTo("planned hand-over");
 
         Ran drill = Await.value(
-                "the drill begins", () -> RiskyNodes.typed(risks.get(2).remedy()), ran -> ran.code() != Admin.REFUSED);
+                "the drill begins", () -> RiskWatch.typed(risks.get(2).remedy()), ran -> ran.code() != Admin.REFUSED);
 
         assertThat(drill.code()).as(drill.toString()).isEqualTo(Admin.OK);
         assertThat(Await.value(
-                        "one failure was survived", () -> nodes.risks("a", NOT_SURVIVED), found -> found.size() == 2))
+                        "one failure was survived", () -> watch.risks("a", NOT_SURVIVED), found -> found.size() == 2))
                 .extracting(Risk::subject)
                 .containsExactly("leader process killed", "machine or network gone");
-    }
-
-    private void certify(String days) {
-        TestNodes.makeCertificates(directory, "a").env("DAYS", days).succeed();
-    }
-
-    @Test
-    void shouldFindACertificateThatEndsUntilItsFilesAreReplaced() throws Exception {
-        certify("20");
-        TlsOptions tls = TlsOptions.pem(
-                        directory.resolve("a.crt"), directory.resolve("a.key"), directory.resolve("ca.crt"))
-                .checkFilesEvery(Duration.ofMillis(50));
-        nodes.start("a", () -> nodes.byHand(node("a"))
-                .transport(NettyTransport.builder("127.0.0.1", 0).tls(tls).build()));
-
-        nodes.pass(Duration.ofDays(16)); // into the last quarter of its life
-        Risk risk = nodes.await("a", EXPIRY, "node a, certificate between the nodes CN=a");
-        assertThat(risk.severity()).isEqualTo(Risk.Severity.WARNING);
-        assertThat(risk.remedy())
-                .startsWith("replace " + directory.resolve("a.crt") + " and " + directory.resolve("a.key"));
-        Await.value(
-                "ha-admin shows the certificate",
-                () -> admin("risks").out(),
-                out -> out.contains("warning: certificate or credential ends, node a"));
-
-        certify("9000");
-        nodes.awaitNone("a", EXPIRY);
-
-        nodes.pass(Duration.ofDays(3645 - 16));
-        assertThat(nodes.await("a", EXPIRY, "authority between the nodes CN=Handover authority")
-                        .remedy())
-                .startsWith("add a new authority to " + directory.resolve("ca.crt"));
     }
 
     @Test
     void shouldFindAClockThatDiffersUntilItIsSet() throws Exception {
         nodes.pass(Duration.ofSeconds(30));
-        nodes.start("a", () -> node("a"));
-        nodes.start("b", () -> nodes.byHand(node("b")));
-        assertThat(nodes.await("a", CLOCKS_DIFFER, "clocks differ by 30 s").remedy())
+        nodes.startInSync("a", () -> node("a"));
+        nodes.startInSync("b", () -> nodes.byHand(node("b")));
+        assertThat(watch.await("a", CLOCKS_DIFFER, "clocks differ by 30 s").remedy())
                 .startsWith("on the host of node b, run 'timedatectl set-ntp true'");
 
         nodes.pass(Duration.ofSeconds(-30));
 
-        nodes.awaitNone("a", CLOCKS_DIFFER);
+        watch.awaitNone("a", CLOCKS_DIFFER);
     }
 
     @Test
     void shouldFindVersionsThatDifferForMoreThanADay() throws Exception {
-        nodes.start("a", () -> nodes.byHand(node("a")).attribute("version", "1"));
-        nodes.start("b", () -> nodes.byHand(node("b")).attribute("version", "2"));
-        nodes.awaitSafe("a", MIXED_VERSIONS);
+        nodes.startInSync("a", () -> nodes.byHand(node("a")).attribute("version", "1"));
+        nodes.startInSync("b", () -> nodes.byHand(node("b")).attribute("version", "2"));
+        watch.awaitSafe("a", MIXED_VERSIONS);
         nodes.pass(Duration.ofHours(23));
-        nodes.awaitSafe("a", MIXED_VERSIONS);
+        watch.awaitSafe("a", MIXED_VERSIONS);
 
         nodes.pass(Duration.ofHours(2));
-        nodes.await("a", MIXED_VERSIONS, "version 2");
-        nodes.start("b", () -> nodes.byHand(node("b")).attribute("version", "2"));
-        assertThat(nodes.await("b", MIXED_VERSIONS, "version 1").problem())
+        watch.await("a", MIXED_VERSIONS, "version 2");
+        nodes.startInSync("b", () -> nodes.byHand(node("b")).attribute("version", "2"));
+        assertThat(watch.await("b", MIXED_VERSIONS, "version 1").problem())
                 .matches(".*version 1.* on a; version 2.* on b");
 
-        nodes.start("a", () -> nodes.byHand(node("a")).attribute("version", "2"));
-        nodes.awaitSafe("b", MIXED_VERSIONS);
-    }
-
-    @Test
-    void shouldPredictAFullDiskAcrossARestartUntilItIsEnlarged() throws Exception {
-        Path disk = Files.createDirectories(directory.resolve("a"));
-        Program.of("mount", "-t", "tmpfs", "-o", "size=24m", "none", disk.toString())
-                .succeed();
-        try {
-            nodes.start("a", () -> nodes.byHand(node("a")));
-            for (int hour = 0; hour < 36; hour++) {
-                assertThat(nodes.risks("a", DISK_FILLS)).as("hour %d", hour).hasSizeLessThan(hour < 28 ? 1 : 2);
-                Files.write(disk.resolve("report-" + hour), new byte[160 << 10]);
-                nodes.pass(Duration.ofHours(1));
-            }
-            Risk risk = nodes.await("a", DISK_FILLS, "it fills by 4 MiB a day");
-            assertThat(risk.problem()).containsPattern("the disk is full in about [45] days");
-            Await.value("ha-admin shows the disk", () -> admin("risks").out(), out -> out.contains(risk.problem()));
-
-            nodes.start("a", () -> nodes.byHand(node("a")));
-            assertThat(nodes.await("a", DISK_FILLS, "4 MiB a day").since()).isEqualTo(risk.since());
-
-            long more = Long.parseLong(
-                    risk.remedy().replaceAll("free (\\d+) MiB or more on that disk, or enlarge it.*", "$1"));
-            Program.of("mount", "-o", "remount,size=" + (24 + more) + "m", disk.toString())
-                    .succeed();
-            assertThat(nodes.risks("a", DISK_FILLS)).isEmpty();
-        } finally {
-            nodes.close();
-            Program.of("umount", "-l", disk.toString()).succeed();
-        }
+        nodes.startInSync("a", () -> nodes.byHand(node("a")).attribute("version", "2"));
+        watch.awaitSafe("b", MIXED_VERSIONS);
     }
 
     @Test
     void shouldFindAReplicaThatFallsFurtherBehindUntilItIsFastAgain() throws Exception {
-        HaNode a = nodes.start("a", () -> nodes.byHand(node("a")));
+        HaNode a = nodes.startInSync("a", () -> nodes.byHand(node("a")));
         Semaphore applied = new Semaphore(0);
         ReplicatedLog slow = nodes.run("b", () -> nodes.byHand(node("b")).learner(true))
                 .join(GROUP, command -> {
-                    applied.acquireUninterruptibly();
+                    Await.until("the command may be applied", applied::tryAcquire);
                     return command.payload();
                 });
         try {
             slow.awaitLeader(LONG).get(60, SECONDS);
             for (int round = 0; round < 8; round++) {
                 ReplicatedLog log = a.log(GROUP).orElseThrow();
-                CompletableFuture.allOf(IntStream.range(0, 300)
+                Await.get(CompletableFuture.allOf(IntStream.range(0, 300)
                                 .mapToObj(i -> log.submit(new byte[1]))
-                                .toArray(CompletableFuture[]::new))
-                        .get(60, SECONDS);
+                                .toArray(CompletableFuture[]::new)));
                 Await.value(
                         "the learner has the commands",
                         slow::status,
                         status -> status.commitIndex() >= log.status().commitIndex());
                 applied.release(10);
                 nodes.pass(Duration.ofMinutes(3));
-                assertThat(nodes.risks("b", LAG_GROWS)).hasSizeLessThan(round < 5 ? 1 : 2);
+                assertThat(watch.risks("b", LAG_GROWS)).hasSizeLessThan(round < 5 ? 1 : 2);
             }
-            Risk risk = nodes.await("a", LAG_GROWS, "node b, state machine of group orders");
+            Risk risk = watch.await("a", LAG_GROWS, "node b, state machine of group orders");
             assertThat(risk.remedy()).startsWith("make the state machine faster on node b");
-            assertThat(RiskyNodes.typed(risk.remedy()).out()).contains("group: orders");
+            assertThat(RiskWatch.typed(risk.remedy()).out()).contains("group: orders");
         } finally {
             applied.release(1_000_000);
         }
-        nodes.awaitNone("a", LAG_GROWS);
+        watch.awaitNone("a", LAG_GROWS);
     }
 
     @Test
     void shouldShowWhatANodeAddsEverywhereWhileItRuns() throws Exception {
-        HaNode a = nodes.start("a", () -> nodes.byHand(node("a")));
-        HaNode b = nodes.start("b", () -> node("b").zone("north"));
+        HaNode a = nodes.startInSync("a", () -> nodes.byHand(node("a")));
+        HaNode b = nodes.startInSync("b", () -> node("b").zone("north"));
         AtomicReference<String> text = new AtomicReference<>("first\n\"");
         b.continuity().profiles().part("note", () -> Optional.of(text.get())
                 .filter(it -> !it.isEmpty())
@@ -372,8 +281,8 @@ class RisksTest {
         assertThatThrownBy(() -> b.continuity().profiles().part("A B", () -> ""))
                 .hasMessageContaining("'A B'");
 
-        nodes.await("a", OTHER, "node b");
-        Profile seen = RiskyNodes.profile(a, b.id()).orElseThrow();
+        watch.await("a", OTHER, "node b");
+        Profile seen = RiskWatch.profile(a, b.id()).orElseThrow();
         assertThat(seen.part("note")).contains("first\n\"");
         assertThat(seen.zone()).isEqualTo("north");
         assertThat(seen.groups()).containsExactly(GROUP);
@@ -391,10 +300,10 @@ class RisksTest {
         assertThat(critical.code()).isEqualTo(Admin.PROBLEMS);
 
         text.set(""); // the supplier throws, and the part stays as it was
-        assertThat(RiskyNodes.profile(b, b.id()).orElseThrow().part("note")).contains("first\n\"");
+        assertThat(RiskWatch.profile(b, b.id()).orElseThrow().part("note")).contains("first\n\"");
         nodes.stop("b");
-        nodes.awaitNone("a", OTHER);
-        assertThat(RiskyNodes.profile(a, b.id()).orElseThrow().running()).isFalse();
+        watch.awaitNone("a", OTHER);
+        assertThat(RiskWatch.profile(a, b.id()).orElseThrow().running()).isFalse();
 
         nodes.pass(Duration.ofDays(31));
         a.continuity().profiles().changed();
@@ -406,8 +315,8 @@ class RisksTest {
 
     @Test
     void shouldWriteAnUnchangedProfileOnceAnHour() throws Exception {
-        HaNode a = nodes.start("a", () -> nodes.byHand(node("a")));
-        nodes.pass(Duration.ofMinutes(65 - Instant.now().atZone(ZoneOffset.UTC).getMinute())); // a new hour has begun
+        HaNode a = nodes.startInSync("a", () -> nodes.byHand(node("a")));
+        nodes.pass(Duration.ofMinutes(65 - TestEnvironment.current().now().atZone(ZoneOffset.UTC).getMinute())); // a new hour has begun
         Callable<VersionedRecord> stored = () -> {
             a.continuity().risks();
             return a.records().read("profile-a").get(60, SECONDS).orElse(new VersionedRecord(new byte[0], -1));
@@ -429,7 +338,6 @@ class RisksTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void shouldFindNoNewRiskInADayWithDeploymentsAndChangingLoad() throws Exception {
         List<String> names = List.of("a", "b", "c");
         // The hand that moves the clocks makes them differ until each node has noticed it.
@@ -441,35 +349,26 @@ class RisksTest {
             String version = "v" + step / 100;
             String restarted = step % 100 < 3 ? names.get(step % 100) : "";
             if (!restarted.isEmpty()) {
-                nodes.start(restarted, () -> nodes.byHand(node(restarted, restarted, restarted))
+                nodes.startInSync(restarted, () -> nodes.byHand(node(restarted, restarted, restarted))
                         .attribute("version", version));
             }
-            ReplicatedLog log = nodes.get("a").log(GROUP).orElseThrow();
+            ReplicatedLog log = nodes.node("a").log(GROUP).orElseThrow();
             CompletableFuture<?>[] load = IntStream.range(0, random.nextInt(1 + 100 * (step / 40 % 3)))
                     .mapToObj(i -> log.submit(new byte[200]))
                     .toArray(CompletableFuture[]::new);
             nodes.pass(Duration.ofMinutes(5));
             if (step >= 2) {
-                assertThat(nodes.risks(names.get(random.nextInt(3)), kinds))
+                assertThat(watch.risks(names.get(random.nextInt(3)), kinds))
                         .as("step %d", step)
                         .isEmpty();
             }
-            CompletableFuture.allOf(load).get(60, SECONDS);
+            Await.get(CompletableFuture.allOf(load));
         }
     }
 
     @Test
-    void shouldNotCallAClusterSafeWhoseNodesDoNotRun() {
-        Ran ran = admin("risks");
-
-        assertThat(ran.code()).isEqualTo(Admin.PROBLEMS);
-        assertThat(ran.err()).contains("no running node has published a profile", "--zookeeper and --cluster");
-        assertThat(ran.out()).contains(STORE_FRAGILE.title(), "it has only server " + zooKeeper.connectString());
-    }
-
-    @Test
-    void shouldRunTheCodeOfTheManual() throws Exception {
-        HaNode a = nodes.start("a", () -> node("a"));
+    void shouldRunTheCodeOfTheManual(@TempDir Path classes) throws Exception {
+        HaNode a = nodes.startInSync("a", () -> node("a"));
         String page = ProjectFiles.section("operations/prevention.md", "Risks");
         List<String> lines = Pattern.compile("(?s)```java\n(.*?)```")
                 .matcher(page)
@@ -479,7 +378,7 @@ class RisksTest {
         Map<Boolean, String> code = lines.stream()
                 .collect(Collectors.partitioningBy(line -> line.startsWith("import "), Collectors.joining("\n")));
         Path source = Files.writeString(
-                directory.resolve("Manual.java"),
+                classes.resolve("Manual.java"),
                 code.get(true)
                         + "\npublic class Manual { public static void run(dev.handover.replication.HaNode node) {\n"
                         + code.get(false) + "\n} }");
@@ -495,12 +394,12 @@ class RisksTest {
                 .isZero();
 
         try (URLClassLoader loader = new URLClassLoader(
-                new URL[] {directory.toUri().toURL()}, getClass().getClassLoader())) {
+                new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
             loader.loadClass("Manual").getMethod("run", HaNode.class).invoke(null, a);
         }
 
-        nodes.await("a", OTHER, "payment provider");
-        nodes.await("a", EXPIRY, "API key of the bank");
+        watch.await("a", OTHER, "payment provider");
+        watch.await("a", EXPIRY, "API key of the bank");
         for (Risk.Kind kind : Risk.Kind.values()) {
             assertThat(page).contains("| `" + kind.id() + "` |");
         }

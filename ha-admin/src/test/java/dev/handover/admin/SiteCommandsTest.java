@@ -6,9 +6,10 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Tier;
-import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,23 +18,22 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The commands against a site that follows. */
 @Timeout(120)
+@Simulated
+@Tag(Tier.SLOW)
 class SiteCommandsTest {
     private static final GroupId GROUP = GroupId.of("g");
     private static final Duration LONG = Duration.ofSeconds(60);
 
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
     private static Ran admin(String voters, String command, String... more) {
         return Ran.command("", command, new String[] {"--voters", voters}, more);
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldBeginNoNewHistoryUnlessTheOtherSiteWasLost() throws Exception {
         String[] sites = TestNodes.voters("a", "b").split(",", -1);
         String second = sites[1];
@@ -69,7 +69,6 @@ class SiteCommandsTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldNameTheCauseIfBothSitesAreTheFirstOrTheSecondIsAway() throws Exception {
         String[] sites = TestNodes.voters("a", "b").split(",", -1);
         String first = sites[0];
@@ -97,7 +96,6 @@ class SiteCommandsTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldNameANodeThatKnowsNoOtherSite() throws Exception {
         String[] sites = TestNodes.voters("a", "b").split(",", -1);
         try (HaNode a = TestNodes.voter("a", sites[0], directory.resolve("a"))
@@ -109,7 +107,7 @@ class SiteCommandsTest {
                         .start();
                 HaNode forgotten = HaNode.builder(NodeId.of("c"))
                         .voters(sites[0])
-                        .transport(NettyTransport.listen("127.0.0.1", 0))
+                        .transport(TestNodes.transport())
                         .dataDirectory(directory.resolve("c"))
                         .start()) {
             b.join(GROUP, command -> new byte[0]);
@@ -125,7 +123,6 @@ class SiteCommandsTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void shouldNameAGroupThatNoNodeHasJoinedYet() throws Exception {
         String[] sites = TestNodes.voters("a", "b").split(",", -1);
         String second = sites[1];

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.Tier;
-import dev.handover.archive.ArchiveStores;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import dev.handover.replication.site.Turns;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,11 +15,11 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** New histories of a group that has two sites. */
 @Timeout(240)
-@Tag(Tier.SYSTEM)
+@Simulated
+@Tag(Tier.SLOW)
 class SiteRecoveryTest {
     private static final GroupId GROUP = GroupId.of("orders");
     private static final String YES = "--yes-i-lose-data=orders";
@@ -26,34 +27,33 @@ class SiteRecoveryTest {
 
     private final String[] sites = TestNodes.voters("a", "b").split(",", -1);
 
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
-    private PlannedCluster site(int number, String node, boolean archived) throws Exception {
-        PlannedCluster site = new PlannedCluster(directory, List.of("--voters", sites[number]), archived, "orders")
+    private AdminCluster site(int number, String node, boolean archived) throws Exception {
+        AdminCluster site = AdminCluster.planned(directory, List.of("--voters", sites[number]), archived, "orders")
                 .withOtherSite(sites[1 - number], number == 1);
         site.start(node);
         return site;
     }
 
-    private HaNode witness(PlannedCluster first) throws Exception {
+    private HaNode witness(AdminCluster first) throws Exception {
         return TestNodes.witness("a", sites[0], first.data("a"));
     }
 
-    private static long epoch(PlannedCluster site, String node) {
+    private static long epoch(AdminCluster site, String node) {
         return site.node(node).status(GROUP).orElseThrow().epoch();
     }
 
     @Test
     @SuppressWarnings("try") // the witness only has to run
     void shouldNameTheSecondSiteAndAskBeforeARestore() throws Exception {
-        try (PlannedCluster first = site(0, "a", true);
-                PlannedCluster second = site(1, "b", false)) {
+        try (AdminCluster first = site(0, "a", true);
+                AdminCluster second = site(1, "b", false)) {
             first.count(1);
             second.awaitInSync();
             String archive = "file:" + directory.resolve("it's the backup");
             Await.until("a manifest is archived", () -> {
-                try (var store = ArchiveStores.open(archive)) {
+                try (var store = TestNodes.host().archive(archive)) {
                     return store.list("orders/", "").items().stream()
                             .anyMatch(item -> item.name().contains("/manifest/"));
                 }
@@ -61,7 +61,7 @@ class SiteRecoveryTest {
             first.loseDisk("a");
             String[] options = {
                 "--store=" + archive,
-                "--archive-keys=" + Files.writeString(directory.resolve("keys"), PlannedCluster.KEY),
+                "--archive-keys=" + Files.writeString(directory.resolve("keys"), AdminCluster.KEY),
                 "--to=" + first.data("a")
             };
             try (HaNode witness = witness(first)) {
@@ -87,8 +87,8 @@ class SiteRecoveryTest {
     @Test
     @SuppressWarnings("try") // the witness only has to run
     void shouldContinueAboveTheLostSiteFromALogThatWasSetAside() throws Exception {
-        try (PlannedCluster first = site(0, "a", false);
-                PlannedCluster second = site(1, "b", false)) {
+        try (AdminCluster first = site(0, "a", false);
+                AdminCluster second = site(1, "b", false)) {
             first.count(1);
             second.awaitInSync();
             first.stop("a");
@@ -125,6 +125,25 @@ class SiteRecoveryTest {
                     "the group is switched", () -> first.admin("site switch").code() == Admin.OK);
             Await.until("the second site leads", () -> !Turns.isFollowing(epoch(second, "b")));
             second.count(3);
+        }
+    }
+
+    @Test
+    void shouldCopyTheOtherSiteAgainOnlyAfterAConfirmation() throws Exception {
+        try (AdminCluster first = site(0, "a", false);
+                AdminCluster second = site(1, "b", false)) {
+            first.count(1);
+            second.awaitInSync();
+            Path group = second.data("b").resolve("orders");
+            assertThat(second.admin("site follow --group orders").code()).isEqualTo(Admin.REFUSED);
+
+            Ran follows = second.admin("site follow --group orders --confirm follow");
+
+            assertThat(follows.code()).as(follows.err()).isEqualTo(Admin.OK);
+            Await.until("the copy is given up", () -> Files.exists(group.resolve("gave-way")));
+            second.start("b");
+            second.awaitInSync();
+            assertThat(group.resolve("left-1/log")).exists();
         }
     }
 }

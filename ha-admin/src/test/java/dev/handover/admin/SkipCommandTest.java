@@ -7,10 +7,12 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.Role;
 import dev.handover.Tier;
-import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.replication.Command;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.Latch;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import dev.handover.replication.StateMachine;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +21,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,25 +30,24 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** An operator brings a group back that stops at one command. */
 @Timeout(180)
-@Tag(Tier.SYSTEM)
+@Simulated
+@Tag(Tier.SLOW)
 class SkipCommandTest {
     private static final GroupId GROUP = GroupId.of("g");
     private static final Duration LONG = Duration.ofSeconds(60);
 
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
-    private EmbeddedZooKeeper zooKeeper;
+    private TestZooKeeper zooKeeper;
     private final Map<String, HaNode> nodes = new LinkedHashMap<>();
     private final Map<String, ReplicatedLog> logs = new LinkedHashMap<>();
 
     @BeforeEach
     void start() throws Exception {
-        zooKeeper = TestNodes.startZooKeeper(directory.resolve("zookeeper"));
+        zooKeeper = TestZooKeeper.start(directory.resolve("zookeeper"));
         for (String name : new String[] {"a", "b"}) {
             start(name);
             logs.get(name).awaitInSync(LONG).get(60, TimeUnit.SECONDS);
@@ -88,9 +88,9 @@ class SkipCommandTest {
 
     @Test
     void shouldSkipTheEntryThatTheLastOfThreeHasNotReached() throws Exception {
-        Semaphore reached = new Semaphore(0);
+        Latch reached = new Latch();
         start("c", command -> {
-            reached.acquireUninterruptibly();
+            reached.pass();
             return doubled(command);
         });
         try {
@@ -111,7 +111,7 @@ class SkipCommandTest {
 
             assertThat(done.code()).as(done.err()).isEqualTo(Admin.OK);
         } finally {
-            reached.release(100);
+            reached.open();
         }
     }
 

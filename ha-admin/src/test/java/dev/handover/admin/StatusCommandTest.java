@@ -2,6 +2,7 @@ package dev.handover.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -11,10 +12,10 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.StoreDescription;
 import dev.handover.coordination.VersionedConfiguration;
-import dev.handover.election.zookeeper.EmbeddedZooKeeper;
-import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
-import dev.handover.harness.Child;
+import dev.handover.replication.Command;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,22 +27,21 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What is said of groups whose nodes have died, or know more than ZooKeeper. */
 @Timeout(180)
-@Tag(Tier.SYSTEM)
+@Simulated
+@Tag(Tier.SLOW)
 class StatusCommandTest {
     private static final GroupId GROUP = GroupId.of("g");
 
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
-    private EmbeddedZooKeeper zooKeeper;
+    private TestZooKeeper zooKeeper;
 
     @BeforeEach
     void start() throws Exception {
-        zooKeeper = TestNodes.startZooKeeper(directory.resolve("zookeeper"));
+        zooKeeper = TestZooKeeper.start(directory.resolve("zookeeper"));
     }
 
     @AfterEach
@@ -49,8 +49,21 @@ class StatusCommandTest {
         zooKeeper.close();
     }
 
-    private Child node(String name, String... groups) {
-        return NodeProcess.start(name, directory.resolve(name), zooKeeper.connectString(), groups);
+    private HaNode node(String name) throws Exception {
+        HaNode node = TestNodes.node(name, zooKeeper.connectString(), directory.resolve(name)).start();
+        Await.get(node.join(GROUP, Command::payload).awaitInSync(Await.LIMIT));
+        return node;
+    }
+
+    /** The node stays announced, as in ZooKeeper until its session expires. */
+    private void kill(HaNode node) throws Exception {
+        ConfigurationStore session = zooKeeper.connect();
+        for (Member member : Nodes.announced(session)) {
+            if (member.node().equals(node.id())) {
+                Await.get(session.membership().announce(member));
+            }
+        }
+        dev.handover.replication.TestNodes.crash(node);
     }
 
     private Ran status(String... more) {
@@ -64,9 +77,9 @@ class StatusCommandTest {
 
     @Test
     void shouldSayThatTheLeaderIsDead() throws Exception {
-        try (Child a = node("a", "g")) {
+        try (HaNode a = node("a")) {
             assertThat(status("--group", "g").code()).isEqualTo(Admin.OK);
-            a.kill();
+            kill(a);
             Ran dead = status("--group", "g", "--json");
             assertThat(dead.code()).isEqualTo(Admin.PROBLEMS);
             assertThat(problems(dead))
@@ -104,24 +117,24 @@ class StatusCommandTest {
 
     @Test
     void shouldFindNoProblemWhenAnotherNodeHasTakenOver() throws Exception {
-        try (Child a = node("a", "g");
-                Child b = node("b", "g")) {
-            a.kill();
+        try (HaNode a = node("a");
+                HaNode b = node("b")) {
+            kill(a);
             Ran status = status("--group", "g", "--json");
             assertThat(status.out()).contains("\"leader\":\"b/", "\"problems\":[]", "\"missing\":[\"a\"]");
             assertThat(status.code()).isEqualTo(Admin.OK);
-            b.kill();
+            kill(b);
             assertThat(status("--group", "g").code()).isEqualTo(Admin.PROBLEMS);
         }
     }
 
     @Test
     void shouldSayThatZooKeeperIsBehindItsNodes() throws Exception {
-        try (Child a = node("a", "g");
-                ConfigurationStore store = ZooKeeperConfigurationStore.connect(zooKeeper.connectString())) {
+        try (HaNode a = node("a");
+                ConfigurationStore store = zooKeeper.connect()) {
             VersionedConfiguration first = read(store);
             assertThat(a).isNotNull();
-            try (Child b = node("b", "g")) { // epochs go on
+            try (HaNode b = node("b")) { // epochs go on
                 assertThat(b).isNotNull();
                 VersionedConfiguration newest = read(store);
                 assertThat(newest.configuration().epoch())

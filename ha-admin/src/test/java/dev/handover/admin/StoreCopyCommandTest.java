@@ -6,31 +6,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.Tier;
-import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster that moves from ZooKeeper to voters and back, with its data. */
 @Timeout(180)
+@Simulated
+@Tag(Tier.SLOW)
 class StoreCopyCommandTest {
     private static final GroupId GROUP = GroupId.of("g");
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final List<String> NAMES = List.of("a", "b", "c");
 
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
     private final Map<String, HaNode> nodes = new TreeMap<>();
 
@@ -43,12 +43,11 @@ class StoreCopyCommandTest {
     private ReplicatedLog join(String name, HaNode.Builder settings) {
         HaNode node = settings.failureTimeout(Duration.ofSeconds(5)).start();
         nodes.put(name, node);
-        AtomicInteger count = new AtomicInteger();
         return node.join(
-                GROUP, command -> String.valueOf(count.incrementAndGet()).getBytes(US_ASCII));
+                GROUP, AdminCluster.counter());
     }
 
-    private ReplicatedLog withZooKeeper(String name, EmbeddedZooKeeper zooKeeper) {
+    private ReplicatedLog withZooKeeper(String name, TestZooKeeper zooKeeper) {
         return join(name, TestNodes.node(name, zooKeeper.connectString(), directory.resolve(name)));
     }
 
@@ -73,9 +72,8 @@ class StoreCopyCommandTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldMoveAStoppedClusterToVotersAndBackWithItsData() throws Exception {
-        try (EmbeddedZooKeeper zooKeeper = TestNodes.startZooKeeper(directory.resolve("zookeeper"))) {
+        try (TestZooKeeper zooKeeper = TestZooKeeper.start(directory.resolve("zookeeper"))) {
             String voters = TestNodes.voters("a", "b", "c");
             String[] stores = {"--voters", voters, "--zookeeper", zooKeeper.connectString()};
             ReplicatedLog before = null;

@@ -3,24 +3,33 @@ package dev.handover.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import dev.handover.TestEnvironment;
+import dev.handover.TestThread;
 import dev.handover.Tier;
 import dev.handover.event.HaEvent.SwitchStep;
+import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import dev.handover.takeover.bluegreen.SwitchPlan;
+import dev.handover.takeover.bluegreen.TrafficMonitor;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-@Tag(Tier.SYSTEM)
+@Simulated
+@Tag(Tier.SLOW)
 class SwitchCommandTest {
     private final String voters = TestNodes.voters("a", "b", "c");
 
     @Test
     @SuppressWarnings("try") // the third node only votes
-    void shouldControlASwitchWithThePlanOfTheApplication(@TempDir Path data) throws Exception {
+    void shouldControlASwitchWithThePlanOfTheApplication() throws Exception {
+        Path data = SimulatedTests.directory();
         try (HaNode a = TestNodes.voter("a", voters, data.resolve("a")).start();
                 HaNode b = TestNodes.voter("b", voters, data.resolve("b")).start();
                 HaNode c = TestNodes.voter("c", voters, data.resolve("c")).start();
@@ -44,6 +53,35 @@ class SwitchCommandTest {
             assertThat(ask("orders", "--approve", "switch").code()).isZero();
             Await.until("green is live", green::isLive);
             assertThat(ask("orders", "--abort").out()).contains("blue is live");
+            assertThat(ask("orders", "--wait").code()).as("it was not committed").isEqualTo(Admin.PROBLEMS);
+        }
+    }
+
+    @Test
+    void shouldWaitForTheEndOfASwitchGoBackAndKeepAStandIn() throws Exception {
+        try (AdminCluster cluster = new AdminCluster(SimulatedTests.directory()).withStore(List.of("--voters", voters))) {
+            cluster.start("a", "b", "c");
+            BlueGreen blue = start(cluster.node("a"), "blue");
+            Await.until("blue is live", blue::isLive);
+            TestThread<Ran> release = TestThread.call(() -> ask("orders", "--to", "green", "--wait"));
+            TestEnvironment.current().sleep(Duration.ofSeconds(25).toNanos()); // the deployment is slow
+            try (BlueGreen green = start(cluster.node("b"), "green")) {
+                Await.until("it waits", () -> ask("orders").out().contains("SWITCH waits for an approval"));
+                assertThat(ask("orders", "--idle").code()).isEqualTo(Admin.REFUSED);
+                assertThat(ask("orders", "--approve", "switch").code()).isZero();
+
+                Ran released = release.get();
+                assertThat(released.code()).as(released.toString()).isZero();
+                assertThat(released.err()).contains("waiting: ", "BAKE, green is live", "COMMITTED, green is live");
+                assertThat(ask("orders", "--idle").out().strip()).isEqualTo("blue");
+                assertThat(ask("orders", "--back", "--wait").out()).contains("live: blue");
+
+                blue.close();
+                cluster.stop("a");
+                Await.until("green stands in", green::isLive);
+                assertThat(ask("orders", "--json").json()).containsEntry("standIn", true);
+                assertThat(ask("orders", "--keep").out()).contains("wanted: green", "wayBack: closed");
+            }
         }
     }
 
@@ -51,9 +89,18 @@ class SwitchCommandTest {
         return BlueGreen.builder(node, "orders")
                 .colour(colour)
                 .version(colour)
-                .initiallyLive("blue")
-                .plans(to -> SwitchPlan.to(to).withApprovalBefore(Duration.ofMinutes(5), SwitchStep.SWITCH))
+                .traffic(requests())
+.initiallyLive("blue")
+                .plans(to -> SwitchPlan.to(to).withBakeTime(Duration.ofSeconds(15)).withApprovalBefore(Duration.ofMinutes(5), SwitchStep.SWITCH))
                 .start();
+    }
+
+    /** Returns a monitor that sees 20 good requests a second, until the simulation ends. */
+    private static TrafficMonitor requests() {
+        Environment environment = TestEnvironment.current();
+        TrafficMonitor traffic = new TrafficMonitor(environment::nanoTime);
+        environment.timers().every(50, TimeUnit.MILLISECONDS, () -> traffic.record(1_000_000, false));
+        return traffic;
     }
 
     private Ran ask(String service, String... more) {

@@ -8,9 +8,10 @@ import dev.handover.GroupId;
 import dev.handover.Tier;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStatus;
-import dev.handover.archive.ArchiveStores;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.Simulated;
+import dev.handover.replication.SimulatedTests;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,23 +19,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The commands against nodes that keep the configuration themselves. */
 @Timeout(180)
+@Simulated
 @Tag(Tier.SLOW)
 class VoterCommandsTest {
     private static final String RUNBOOK = "operations/runbook.md";
     private static final GroupId GROUP = GroupId.of("g");
     private static final Duration LONG = Duration.ofSeconds(60);
 
-    @TempDir
-    Path directory;
+    private final Path directory = SimulatedTests.directory();
 
     private final Map<String, HaNode> nodes = new TreeMap<>();
     private String voters = "";
@@ -54,9 +53,8 @@ class VoterCommandsTest {
                 .commandTimeout(Duration.ofSeconds(30))
                 .start();
         nodes.put(name, node);
-        AtomicInteger count = new AtomicInteger();
         ReplicatedLog log = node.join(
-                GROUP, command -> String.valueOf(count.incrementAndGet()).getBytes(US_ASCII));
+                GROUP, AdminCluster.counter());
         log.awaitInSync(LONG).get(60, TimeUnit.SECONDS);
         return log;
     }
@@ -104,7 +102,6 @@ class VoterCommandsTest {
     }
 
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldReportMissingVotersAndSayWhatIsWrongWithoutMost() throws Exception {
         voters = TestNodes.voters("a", "b", "c");
         for (String name : new String[] {"b", "c"}) {
@@ -132,7 +129,6 @@ class VoterCommandsTest {
 
     /** A single node that is the only voter, whose group is restored while a witness votes in its place. */
     @Test
-    @Tag(Tier.SYSTEM)
     void shouldRecoverGroupsWhileAWitnessVotes() throws Exception {
         voters = TestNodes.voters("a");
         Path data = directory.resolve("a");
@@ -201,7 +197,7 @@ class VoterCommandsTest {
 
     private HaNode.Builder archived(Path data, String archive) throws Exception {
         return TestNodes.voter("a", voters, data)
-                .archive(ArchiveSettings.of(ArchiveStores.open(archive)).withInterval(Duration.ofMillis(100)));
+                .archive(ArchiveSettings.of(TestNodes.host().archive(archive)).withInterval(Duration.ofMillis(100)));
     }
 
     private static int submit(ReplicatedLog log) throws Exception {

@@ -1,6 +1,5 @@
 package dev.handover.admin;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
@@ -9,78 +8,34 @@ import dev.handover.NodeId;
 import dev.handover.continuity.DrillOptions;
 import dev.handover.continuity.Profile;
 import dev.handover.continuity.Risk;
-import dev.handover.replication.Command;
 import dev.handover.replication.HaNode;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Nodes in which tests provoke risks. They have real files and sockets, and a clock that can be moved by hand. */
-final class RiskyNodes implements AutoCloseable {
+/** Waits for the risks that the nodes of a cluster report. */
+record RiskWatch(AdminCluster nodes) {
     static final GroupId GROUP = GroupId.of("orders");
-    static final Duration LONG = Duration.ofSeconds(60);
 
-    private final Map<String, HaNode> nodes = new TreeMap<>();
-    private final AtomicLong aheadMillis = new AtomicLong();
-
-    /** Starts a node, after stopping one with its name, without joining a group. */
-    HaNode run(String name, Supplier<HaNode.Builder> settings) {
-        stop(name);
-        HaNode node = settings.get()
-                .failureTimeout(Duration.ofSeconds(1)) // a restarted node waits twice as long until it is in sync
-                .commandTimeout(Duration.ofSeconds(30))
-                .transferWhenSlow(false)
-                .drills(new DrillOptions(null, false, Duration.ofSeconds(30), Duration.ZERO))
-                .start();
-        nodes.put(name, node);
-        return node;
-    }
-
-    /** Starts or restarts a node, and waits until it is in sync. */
-    HaNode start(String name, Supplier<HaNode.Builder> settings) throws Exception {
-        HaNode node = run(name, settings);
-        join(node);
-        return node;
-    }
-
-    static void join(HaNode node) throws Exception {
-        node.join(GROUP, Command::payload).awaitInSync(LONG).get(60, SECONDS);
-    }
-
-    HaNode get(String name) {
-        return Objects.requireNonNull(nodes.get(name));
-    }
-
-    void stop(String name) {
-        HaNode node = nodes.remove(name);
-        if (node != null) {
-            node.close();
-        }
-    }
-
-    /** Gives a node the clock that {@link #pass} moves. */
-    HaNode.Builder byHand(HaNode.Builder builder) {
-        return dev.handover.replication.TestNodes.clock(builder, () -> System.currentTimeMillis() + aheadMillis.get());
-    }
-
-    void pass(Duration time) {
-        aheadMillis.addAndGet(time.toMillis());
+    /** Returns a cluster in which tests provoke risks. */
+    static AdminCluster cluster(Path directory) {
+        return new AdminCluster(directory, GROUP.value())
+                .withFailureTimeout(Duration.ofSeconds(1))
+                .with(builder -> builder.commandTimeout(Duration.ofSeconds(30))
+                        .transferWhenSlow(false)
+                        .drills(new DrillOptions(null, false, Duration.ofSeconds(30), Duration.ZERO)));
     }
 
     /** Returns the risks of these kinds, after each node has looked at itself. */
     List<Risk> risks(String node, Risk.Kind... kinds) {
-        nodes.forEach((name, other) -> {
-            if (!name.equals(node)) {
+        nodes.running().forEach(other -> {
+            if (!other.id().value().equals(node)) {
                 other.continuity().risks();
             }
         });
-        return get(node).continuity().risks().stream()
+        return nodes.node(node).continuity().risks().stream()
                 .filter(risk -> List.of(kinds).contains(risk.kind()))
                 .toList();
     }
@@ -100,10 +55,10 @@ final class RiskyNodes implements AutoCloseable {
 
     /** Waits until all nodes have published what they are now, and no risk of these kinds follows from that. */
     void awaitSafe(String node, Risk.Kind... kinds) {
-        for (HaNode other : nodes.values()) {
+        for (HaNode other : nodes.running()) {
             Await.value(
                     "node " + node + " has the profile of " + other.id(),
-                    () -> Stream.of(other, get(node))
+                    () -> Stream.of(other, nodes.node(node))
                             .map(reader -> profile(reader, other.id()).map(it -> it.started() + " " + it.groups()))
                             .toList(),
                     views -> views.get(0).equals(views.get(1)));
@@ -124,10 +79,5 @@ final class RiskyNodes implements AutoCloseable {
                 "",
                 remedy.substring(remedy.indexOf("ha-admin ") + "ha-admin ".length())
                         .split(" ", -1));
-    }
-
-    @Override
-    public void close() {
-        nodes.values().forEach(HaNode::close);
     }
 }
