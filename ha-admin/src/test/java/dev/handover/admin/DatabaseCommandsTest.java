@@ -231,6 +231,7 @@ class DatabaseCommandsTest {
 
     @Test
     @Tag(Tier.SYSTEM)
+    @Tag(Tier.EXTENDED)
     void shouldLoadADriverAndTakeCredentialsFromTheEnvironment() throws Exception {
         url = "jdbc:h2:" + directory.resolve("file");
         count(withDisk("a"));

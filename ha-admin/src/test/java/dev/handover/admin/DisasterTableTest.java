@@ -45,8 +45,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Types the restores of the runbook's first table, on a real PostgreSQL. {@link PostgresCommandsTest} types its other
@@ -97,9 +95,18 @@ class DisasterTableTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldReturnToAnEarlierStateAndBack(boolean hasSnapshot) throws Exception {
+    @Test
+    void shouldReturnToAnEarlierStateAndBack() throws Exception {
+        returnAndGoBack(false);
+    }
+
+    @Test
+    @Tag(Tier.EXTENDED)
+    void shouldReturnToAnEarlierStateAfterASnapshotAndBack() throws Exception {
+        returnAndGoBack(true);
+    }
+
+    private void returnAndGoBack(boolean hasSnapshot) throws Exception {
         SharedState before = start();
         before.map("prices").put("tea", "3");
         before.counter("bills").add(5);
@@ -150,6 +157,7 @@ class DisasterTableTest {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldRecoverALostDatabase() throws Exception {
         SharedState before = start();
         before.map("prices").put("tea", "3");
@@ -176,6 +184,7 @@ class DisasterTableTest {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldRehearseOnlyWhatCanBeRestored() throws Exception {
         start().map("prices").put("tea", "3");
         awaitArchive();
@@ -203,6 +212,7 @@ class DisasterTableTest {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldFailTheRehearsalOfAnArchiveThatReplacesTheTable() throws Exception {
         keepsTable = false;
         start().map("prices").put("tea", "3");

@@ -118,6 +118,7 @@ class SecuredCommandsTest {
 
     /** The configuration is asked for over the same connections as the nodes. */
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldAskVotersWithACertificate() throws Exception {
         TestNodes.makeCertificates(directory, "a", "ha-admin").succeed();
         String voters = TestNodes.voters("a");

@@ -58,7 +58,7 @@ class SwitchCommandTest {
     }
 
     @Test
-    void shouldWaitForTheEndOfASwitchGoBackAndKeepAStandIn() throws Exception {
+    void shouldWaitForTheEndOfASwitchKeepAStandInAndGoBack() throws Exception {
         try (AdminCluster cluster = new AdminCluster(SimulatedTests.directory()).withStore(List.of("--voters", voters))) {
             cluster.start("a", "b", "c");
             BlueGreen blue = start(cluster.node("a"), "blue");
@@ -70,18 +70,25 @@ class SwitchCommandTest {
                 assertThat(ask("orders", "--idle").code()).isEqualTo(Admin.REFUSED);
                 assertThat(ask("orders", "--approve", "switch").code()).isZero();
 
-                Ran released = release.get();
+                Await.until("green is live", green::isLive);
+ Ran released = release.get();
                 assertThat(released.code()).as(released.toString()).isZero();
                 assertThat(released.err()).contains("waiting: ", "BAKE, green is live", "COMMITTED, green is live");
                 assertThat(ask("orders", "--idle").out().strip()).isEqualTo("blue");
-                assertThat(ask("orders", "--back", "--wait").out()).contains("live: blue");
-
-                blue.close();
-                cluster.stop("a");
-                Await.until("green stands in", green::isLive);
-                assertThat(ask("orders", "--json").json()).containsEntry("standIn", true);
-                assertThat(ask("orders", "--keep").out()).contains("wanted: green", "wayBack: closed");
             }
+
+            cluster.stop("b");
+            Await.until("blue stands in", () -> ask("orders").out().contains("blue is live; switch to blue: COMMITTED"));
+            assertThat(ask("orders", "--json").json()).containsEntry("standIn", true);
+            assertThat(ask("orders", "--keep").out()).contains("wanted: blue", "wayBack: closed");
+
+            cluster.start("b");
+            try (BlueGreen green = start(cluster.node("b"), "green")) {
+                Await.until("the way back opens", () -> Boolean.TRUE.equals(ask("orders", "--json").json().get("wayBackOpen")));
+                assertThat(ask("orders", "--back", "--wait").out()).contains("live: green");
+                Await.until("green is live", green::isLive);
+            }
+            blue.close();
         }
     }
 
@@ -90,6 +97,7 @@ class SwitchCommandTest {
                 .colour(colour)
                 .version(colour)
                 .traffic(requests())
+.takeOver(true)
 .initiallyLive("blue")
                 .plans(to -> SwitchPlan.to(to).withBakeTime(Duration.ofSeconds(15)).withApprovalBefore(Duration.ofMinutes(5), SwitchStep.SWITCH))
                 .start();
