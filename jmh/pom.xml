@@ -182,6 +182,18 @@
 
   <build>
     <finalName>benchmarks</finalName>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource><!-- the launcher of PostgreSQL, which the tests use too -->
+        <directory>../system-tests</directory>
+        <includes>
+          <include>postgres</include>
+        </includes>
+        <targetPath>dev/handover/jmh/servers</targetPath>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

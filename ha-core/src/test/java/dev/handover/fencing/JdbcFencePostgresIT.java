@@ -4,93 +4,41 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
-import dev.handover.FreePort;
 import dev.handover.OutcomeUnknownException;
 import dev.handover.guard.ServiceStatus;
-import dev.handover.harness.Program;
+import dev.handover.harness.PostgresServer;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
-import java.util.Comparator;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Against the PostgreSQL of the machine's Debian packages, started here in a directory of its own on loopback. */
 class JdbcFencePostgresIT extends JdbcFenceFailuresContract {
-    private static Path directory;
-    private static int port;
+    @TempDir
+    static Path serverDirectory;
+
+    private static PostgresServer server;
 
     @BeforeAll
-    static void startServer() throws Exception {
-        directory = Files.createTempDirectory(Path.of("/tmp"), "handover-postgres");
-        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
-        port = FreePort.next();
-        run("initdb", "-D", data(), "-U", "test", "-A", "trust", "-E", "UTF8", "--no-sync");
-        start();
-    }
-
-    private static void start() throws Exception {
-        run(
-                "pg_ctl",
-                "-D",
-                data(),
-                "-w",
-                "-l",
-                directory.resolve("log").toString(),
-                "-o",
-                "-p " + port + " -c listen_addresses=127.0.0.1 -c unix_socket_directories=" + directory,
-                "start");
+    static void startServer() throws IOException {
+        server = new PostgresServer(serverDirectory);
     }
 
     @AfterAll
-    static void stopServer() throws Exception {
-        run("pg_ctl", "-D", data(), "-m", "immediate", "-w", "stop");
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
-    }
-
-    private static String data() {
-        return directory.resolve("data").toString();
-    }
-
-    /** As the user postgres when the tests run as root, which PostgreSQL refuses. */
-    private static void run(String program, String... arguments) throws Exception {
-        boolean root = System.getProperty("user.name").equals("root");
-        Program.of(program(program))
-                .with(arguments)
-                .under(root ? List.of("runuser", "-u", "postgres", "--") : List.of())
-                .in(directory)
-                .succeed();
-    }
-
-    private static String program(String name) throws IOException {
-        Path versions = Path.of("/usr/lib/postgresql");
-        assertThat(versions).as("install Debian's package postgresql").exists();
-        try (Stream<Path> all = Files.list(versions)) {
-            return all.map(version -> version.resolve("bin").resolve(name))
-                    .filter(Files::isExecutable)
-                    .findFirst()
-                    .orElseThrow(() -> new IOException(
-                            "no " + name + " under " + versions + "; install Debian's package postgresql"))
-                    .toString();
-        }
+    static void stopServer() {
+        server.close();
     }
 
     @Override
@@ -119,13 +67,13 @@ class JdbcFencePostgresIT extends JdbcFenceFailuresContract {
     void shouldNoticeWithoutATransactionThatTheServerIsGoneAndBack() throws Exception {
         JdbcFence critical = fence.critical();
         Await.until("the database is up", () -> critical.serviceStatus().state() == ServiceStatus.State.UP);
-        run("pg_ctl", "-D", data(), "-m", "fast", "-w", "stop");
+        server.stop();
         try {
             Await.until("the database is down", () -> critical.serviceStatus().state() == ServiceStatus.State.DOWN);
             assertThat(critical.serviceStatus().detail()).isEqualTo("it does not answer: PSQLException 08001");
             assertThatThrownBy(() -> critical.inTransaction(1, connection -> 1)).isInstanceOf(SQLException.class);
         } finally {
-            start();
+            server.start();
         }
         Await.until("the database is up", () -> critical.serviceStatus().state() == ServiceStatus.State.UP);
     }
@@ -197,8 +145,8 @@ class JdbcFencePostgresIT extends JdbcFenceFailuresContract {
 
     private static DataSource open(String database) {
         PGSimpleDataSource dataSource = new PGSimpleDataSource();
-        dataSource.setURL("jdbc:postgresql://127.0.0.1:" + port + "/" + database);
-        dataSource.setUser("test");
+        dataSource.setURL("jdbc:postgresql://127.0.0.1:" + server.port() + "/" + database);
+        dataSource.setUser(PostgresServer.USER);
         return dataSource;
     }
 }

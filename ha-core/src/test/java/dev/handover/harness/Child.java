@@ -1,11 +1,13 @@
 package dev.handover.harness;
 
+import dev.handover.Await;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -140,6 +142,41 @@ public final class Child implements AutoCloseable {
     /** Sends SIGCONT. */
     public void resume() {
         signal("CONT");
+    }
+
+    /** Pauses the process and its descendants. */
+    public void pauseTree() {
+        pause(); // first, so that it starts no further process
+        signalDescendants("STOP");
+    }
+
+    /** Resumes the process and its descendants. */
+    public void resumeTree() {
+        signalDescendants("CONT");
+        resume();
+    }
+
+    /** Kills the process and its descendants, and returns when all of them have ended. */
+    public void killTree() {
+        List<ProcessHandle> descendants = new ArrayList<>();
+        if (isAlive()) {
+            pause(); // so that it starts no further process
+            process.descendants().forEach(descendants::add);
+        }
+        close();
+        // A process that has ended and was not reaped has no command.
+        Await.until("the end of " + descendants, () -> descendants.stream()
+                .noneMatch(one -> one.isAlive() && one.info().command().isPresent()));
+    }
+
+    /** The process itself is paused meanwhile, so its children keep their ids. */
+    private void signalDescendants(String signal) {
+        List<String> ids =
+                process.descendants().map(one -> String.valueOf(one.pid())).toList();
+        if (!ids.isEmpty()) {
+            Program.of("sh", "-c", "kill -" + signal + " " + String.join(" ", ids))
+                    .succeed();
+        }
     }
 
     /** Sends a signal, such as {@code INT}. */

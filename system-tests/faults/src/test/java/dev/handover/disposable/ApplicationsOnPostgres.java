@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.Repetitions;
 import dev.handover.harness.Child;
+import dev.handover.harness.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -30,7 +30,7 @@ abstract class ApplicationsOnPostgres {
     @TempDir
     static Path serverDirectory;
 
-    static Postgres postgres;
+    static PostgresServer postgres;
     private static Image image;
     private static int databases;
 
@@ -42,7 +42,7 @@ abstract class ApplicationsOnPostgres {
 
     @BeforeAll
     static void startServer() throws IOException {
-        postgres = new Postgres(serverDirectory, "127.0.0.2");
+        postgres = PostgresServer.durable(serverDirectory, "127.0.0.1");
         image = new Image(serverDirectory);
     }
 
@@ -52,7 +52,7 @@ abstract class ApplicationsOnPostgres {
     }
 
     @BeforeEach
-    void createDatabase() throws SQLException {
+    void createDatabase() {
         postgres.execute("CREATE DATABASE " + database);
     }
 

@@ -9,11 +9,11 @@ import dev.handover.Repetitions;
 import dev.handover.Role;
 import dev.handover.disposable.Ledger.Entry;
 import dev.handover.harness.Network;
+import dev.handover.harness.PostgresServer;
 import dev.handover.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ class DisposableInstancesIT {
     static Path serverDirectory;
 
     private static Network network;
-    private static Postgres postgres;
+    private static PostgresServer postgres;
     private static Image image;
     private static int databases;
 
@@ -69,7 +69,7 @@ class DisposableInstancesIT {
         Program.of("ip", "addr", "add", "198.19.0.1/24", "dev", "eth0")
                 .under(network.on(HOSTS.get(1)))
                 .succeed();
-        postgres = new Postgres(serverDirectory, network.bridgeAddress());
+        postgres = PostgresServer.durable(serverDirectory, network.bridgeAddress());
         image = new Image(serverDirectory);
         try (Deployment first =
                 new Deployment(network, HOSTS, serverDirectory, host -> disposable("postgres", 0, serverDirectory))) {
@@ -94,7 +94,7 @@ class DisposableInstancesIT {
     }
 
     @BeforeEach
-    void createDatabase(TestInfo test) throws IOException, SQLException {
+    void createDatabase(TestInfo test) throws IOException {
         Path parent = Files.createDirectories(Path.of("target", "disposable"));
         logs = Files.createTempDirectory(
                 parent, test.getTestMethod().orElseThrow().getName() + "-");
@@ -241,11 +241,11 @@ class DisposableInstancesIT {
     }
 
     @Test
-    void shouldContinueAfterALongOutageAndARestoredBackup() throws SQLException {
+    void shouldContinueAfterALongOutageAndARestoredBackup() {
         deploy(3, AWAITED_LEASE);
         postgres.backUp(database, database + "_backup");
         assertThat(postgres.execute(database + "_backup", "DELETE FROM handover_store WHERE name = 'secret'"))
-                .isOne();
+                .isEqualTo("DELETE 1");
         long stopped = System.nanoTime();
         postgres.stop();
         keepRunning(Repetitions.of(8, 300));
@@ -307,7 +307,7 @@ class DisposableInstancesIT {
     }
 
     @Test
-    void shouldWriteOnFollowersAndStandbysOfManyInstances() throws SQLException {
+    void shouldWriteOnFollowersAndStandbysOfManyInstances() {
         deploy(3, DEFAULT_LEASE);
         int count = Repetitions.of(4, 12);
         List<Pod> added = new ArrayList<>();

@@ -6,6 +6,7 @@ import dev.handover.Await;
 import dev.handover.Repetitions;
 import dev.handover.Tier;
 import dev.handover.harness.Network;
+import dev.handover.harness.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +52,7 @@ class DisposableSoakIT {
     private final long seed = Repetitions.seed();
     private final Random random = new Random(seed);
     private Network network;
-    private Postgres postgres;
+    private PostgresServer postgres;
     private Deployment pods;
 
     @Test
@@ -59,7 +60,7 @@ class DisposableSoakIT {
         Path logs = Files.createTempDirectory(Files.createDirectories(Path.of("target", "disposable")), "soak-");
         Image image = new Image(directory);
         try (Network hosts = Network.reachable(HOSTS);
-                Postgres server = new Postgres(directory, hosts.bridgeAddress());
+                PostgresServer server = PostgresServer.durable(directory, hosts.bridgeAddress());
                 Deployment deployment = new Deployment(hosts, HOSTS, logs, host -> image.of(
                                 Instance.class, "-D" + Instance.DEFAULTS + "=true", "-D" + Workload.COUNTS + "=true")
                         .with(server.url("postgres"), "0", directory.toString()))) {

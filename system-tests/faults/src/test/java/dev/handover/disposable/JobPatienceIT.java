@@ -6,10 +6,10 @@ import dev.handover.Await;
 import dev.handover.Repetitions;
 import dev.handover.harness.Child;
 import dev.handover.harness.Network;
+import dev.handover.harness.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -49,7 +49,7 @@ class JobPatienceIT {
     static Path directory;
 
     private static Network network;
-    private static Postgres postgres;
+    private static PostgresServer postgres;
     private static Image image;
     private static int databases;
 
@@ -66,7 +66,7 @@ class JobPatienceIT {
     @BeforeAll
     static void startServer() throws IOException {
         network = Network.reachable(HOSTS);
-        postgres = new Postgres(directory, network.bridgeAddress());
+        postgres = PostgresServer.durable(directory, network.bridgeAddress());
         image = new Image(directory);
         try (Child first = image.of(JobInstance.class)
                 .with(postgres.url("postgres"), directory.toString(), "1")
@@ -90,7 +90,7 @@ class JobPatienceIT {
     }
 
     @BeforeEach
-    void createDatabase(TestInfo test) throws IOException, SQLException {
+    void createDatabase(TestInfo test) throws IOException {
         Path parent = Files.createDirectories(Path.of("target", "jobs"));
         logs = Files.createTempDirectory(
                 parent, test.getTestMethod().orElseThrow().getName() + "-");

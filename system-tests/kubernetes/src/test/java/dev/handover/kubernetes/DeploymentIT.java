@@ -8,6 +8,7 @@ import dev.handover.Await;
 import dev.handover.ProjectFiles;
 import dev.handover.Tier;
 import dev.handover.harness.Child;
+import dev.handover.harness.PostgresServer;
 import dev.handover.harness.Program;
 import dev.handover.kubernetes.Customers.Request;
 import java.io.IOException;
@@ -51,7 +52,7 @@ class DeploymentIT {
     static Path databaseDirectory;
 
     private static Cluster cluster;
-    private static Database database;
+    private static PostgresServer database;
     private static Child customers;
 
     private String name;
@@ -65,15 +66,15 @@ class DeploymentIT {
             images.add(IMAGE + version, command(version));
         }
         cluster.awaitReady(images);
-        database = new Database(cluster, databaseDirectory);
+        database = PostgresServer.durable(databaseDirectory, Cluster.ADDRESS, cluster.inNetwork());
         database.execute("CREATE TABLE runs (pod text, begun bigint, ended bigint)");
         cluster.kubectl(
                 "create",
                 "secret",
                 "generic",
                 "orders-database",
-                "--from-literal=SPRING_DATASOURCE_URL=" + Database.URL,
-                "--from-literal=SPRING_DATASOURCE_USERNAME=" + Database.USER);
+                "--from-literal=SPRING_DATASOURCE_URL=" + database.url(),
+                "--from-literal=SPRING_DATASOURCE_USERNAME=" + PostgresServer.USER);
         cluster.apply(manifest("operations/deploy.md"));
         cluster.kubectl("expose", DEPLOYMENT, "--port=80", "--target-port=http", "--save-config");
         awaitStart("app=orders", 3);
@@ -186,7 +187,7 @@ class DeploymentIT {
     @Order(6)
     void shouldServeOtherPagesWhileTheDatabaseIsAway() {
         String restarts = ofPods("{..restartCount}");
-        database.close();
+        database.stop();
         last(Duration.ofSeconds(60));
         database.start();
         awaitThreeReady();

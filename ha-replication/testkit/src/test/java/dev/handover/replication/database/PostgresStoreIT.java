@@ -11,7 +11,7 @@ import dev.handover.FreePort;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.internal.database.DatabaseArchiveStore;
 import dev.handover.harness.Child;
-import dev.handover.harness.Program;
+import dev.handover.harness.PostgresServer;
 import dev.handover.replication.database.internal.Dialect;
 import dev.handover.replication.database.internal.JdbcConnection;
 import dev.handover.replication.database.internal.JdbcSource;
@@ -21,7 +21,6 @@ import dev.handover.replication.register.internal.InDoubtException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -51,18 +50,17 @@ class PostgresStoreIT {
     private static Server primary;
 
     private static final class Server extends TestServer {
-        private final String data;
+        private final PostgresServer postgres;
 
-        Server(String name) {
-            data = directory.resolve(name).toString();
+        Server(PostgresServer postgres) {
+            super(postgres.port());
+            this.postgres = postgres;
+            start();
         }
 
         @Override
         Child launch() {
-            Child child = program("postgres", "-D", data, "-p", "" + port, "-h", "127.0.0.1", "-k", "", "-F")
-                    .start();
-            child.awaitLine("ready to accept");
-            return child;
+            return postgres.start();
         }
 
         @Override
@@ -80,28 +78,9 @@ class PostgresStoreIT {
         }
     }
 
-    private static Program program(String name, String... arguments) {
-        Path versions = Path.of("/usr/lib/postgresql");
-        assertThat(versions).as("install Debian's package postgresql").exists();
-        Path file = versions.resolve(versions.toFile().list()[0]).resolve("bin").resolve(name);
-        return unprivileged(Program.of(file.toString()).with(arguments));
-    }
-
-    /** Runs as the user postgres when the tests run as root, which PostgreSQL and PgBouncer refuse. */
-    private static Program unprivileged(Program program) {
-        boolean root = System.getProperty("user.name").equals("root");
-        return program.under(
-                        root ? List.of("setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups") : List.of())
-                .in(directory);
-    }
-
     @BeforeAll
     static void startServer() throws Exception {
-        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
-        primary = new Server("primary");
-        program("initdb", "-D", primary.data, "-U", "test", "-A", "trust", "-E", "UTF8", "--no-sync")
-                .succeed();
-        primary.start();
+        primary = new Server(new PostgresServer(directory));
         TestServer.execute(
                 primary.dataSource("template1", "test"),
                 "CREATE ROLE limited LOGIN",
@@ -154,12 +133,7 @@ class PostgresStoreIT {
             store.registers().watchRollbacks(rollbacks::add);
             awaitCount(store);
             assertThat(upload(archive(direct), "stored").get()).isTrue();
-            try (Server standby = new Server("standby")) {
-                program("pg_basebackup", "-D", standby.data, "-h", "127.0.0.1", "-p", "" + primary.port, "-U", "test")
-                        .with("--checkpoint=fast", "--no-sync")
-                        .succeed();
-                Files.createFile(Path.of(standby.data, "standby.signal")); // it follows no server, so it falls behind
-                standby.start();
+            try (Server standby = new Server(primary.postgres.startStandby())) {
                 awaitCount(store);
                 ArchiveStore behind = archive(standby.dataSource(database, "test"));
                 assertThatThrownBy(() -> behind.list("stored", "")).hasMessageContaining("read-only");
@@ -418,7 +392,9 @@ class PostgresStoreIT {
                             "pool_mode = transaction",
                             "default_pool_size = " + sessions,
                             "ignore_startup_parameters = extra_float_digits\n"));
-            return unprivileged(Program.of("/usr/sbin/pgbouncer", settings.toString()))
+            return primary.postgres
+                    .program("/usr/sbin/pgbouncer")
+                    .with(settings.toString())
                     .start();
         }
 

@@ -1,20 +1,25 @@
 package dev.handover.replication.database;
 
-import dev.handover.Await;
 import dev.handover.FreePort;
 import dev.handover.harness.Child;
-import dev.handover.harness.Program;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.List;
 import java.util.UUID;
 import javax.sql.DataSource;
 
 /** A database server on loopback and with a directory of its own. */
 abstract class TestServer implements AutoCloseable {
-    final int port = FreePort.next();
+    final int port;
     private Child process;
+
+    TestServer() {
+        this(FreePort.next());
+    }
+
+    TestServer(int port) {
+        this.port = port;
+    }
 
     /** Starts the process, and returns when it accepts connections. */
     abstract Child launch();
@@ -43,30 +48,15 @@ abstract class TestServer implements AutoCloseable {
     }
 
     void freeze() {
-        process.pause(); // first, so that it starts no further process
-        signalDescendants("STOP");
+        process.pauseTree();
     }
 
     void thaw() {
-        signalDescendants("CONT");
-        process.resume();
+        process.resumeTree();
     }
 
-    private void signalDescendants(String signal) {
-        process.handle().descendants().forEach(child -> Program.bash("kill -" + signal + " " + child.pid())
-                .run()); // it may have ended meanwhile
-    }
-
-    /** Kills all processes of the server. */
     void kill() {
-        List<ProcessHandle> children = process.handle().descendants().toList();
-        process.close();
-        Await.until("the server has ended", () -> children.stream().noneMatch(TestServer::runs));
-    }
-
-    /** A process that has ended and was not reaped has no command. */
-    private static boolean runs(ProcessHandle process) {
-        return process.isAlive() && process.info().command().isPresent();
+        process.killTree();
     }
 
     @Override
