@@ -5,55 +5,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.Repetitions;
 import dev.handover.harness.Child;
-import dev.handover.harness.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Runs processes of {@link LoneApplication}, with a database of PostgreSQL for each test. */
-abstract class ApplicationsOnPostgres {
+abstract class ApplicationsOnPostgres extends Testbed {
     static final String WRITE_THROUGH = "-D" + LoneApplication.WRITE_THROUGH + "=true";
     static final boolean FULL = Repetitions.of(0, 1) == 1;
     /** Without the mark, the wait is more than 40 s. */
     private static final long SERVES_MILLIS = FULL ? 5_000 : 30_000;
 
-    @TempDir
-    static Path serverDirectory;
-
-    static PostgresServer postgres;
-    private static Image image;
-    private static int databases;
-
-    @TempDir
-    Path directory;
-
-    final String database = "lone" + databases++;
     final List<Child> all = new ArrayList<>();
 
     @BeforeAll
     static void startServer() throws IOException {
-        postgres = PostgresServer.durable(serverDirectory, "127.0.0.1");
-        image = new Image(serverDirectory);
-    }
-
-    @AfterAll
-    static void stopServer() {
-        postgres.close();
-    }
-
-    @BeforeEach
-    void createDatabase() {
-        postgres.execute("CREATE DATABASE " + database);
+        startOnLoopback();
     }
 
     @AfterEach
@@ -64,7 +36,7 @@ abstract class ApplicationsOnPostgres {
     Child start(String... jvmOptions) {
         Child child = image.of(LoneApplication.class, jvmOptions)
                 .with(postgres.url(database), directory.toString())
-                .errorsTo(directory.resolve(all.size() + ".log"))
+                .errorsTo(logs.resolve(all.size() + ".log"))
                 .limit(Pod.TIMEOUT.multipliedBy(3)) // a large state takes long
                 .start();
         all.add(child);
@@ -118,7 +90,7 @@ abstract class ApplicationsOnPostgres {
         assertThat(printed("number")).doesNotHaveDuplicates();
         assertThat(printed("failed")).isEmpty();
         for (int i = firstSuccessor; i < all.size(); i++) {
-            assertThat(Files.readAllLines(directory.resolve(i + ".log"))).noneMatch(line -> line.contains(" ERROR "));
+            assertThat(Files.readAllLines(logs.resolve(i + ".log"))).noneMatch(line -> line.contains(" ERROR "));
         }
     }
 
@@ -143,9 +115,5 @@ abstract class ApplicationsOnPostgres {
         killAtOnce(instances);
 
         checkWritesOnANewInstance(instances.size());
-    }
-
-    static void figure(String format, Object... values) {
-        System.out.println("FIGURE " + String.format(Locale.ROOT, format, values));
     }
 }

@@ -8,28 +8,20 @@ import dev.handover.Await;
 import dev.handover.Repetitions;
 import dev.handover.Role;
 import dev.handover.disposable.Ledger.Entry;
-import dev.handover.harness.Network;
-import dev.handover.harness.PostgresServer;
 import dev.handover.harness.Program;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Disposable instances with PostgreSQL, each a process on a host of its own, under the load of {@link Workload}. With
@@ -37,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * with {@code FIGURE}. The logs of the instances are in {@code target/disposable}.
  */
 @Tag(Repetitions.TAG)
-class DisposableInstancesIT {
+class DisposableInstancesIT extends Testbed {
     private static final boolean FULL = Repetitions.of(0, 1) == 1;
     private static final int DEFAULT_LEASE = 0;
     /** The lease, in seconds, of the tests that wait for its end. */
@@ -47,30 +39,15 @@ class DisposableInstancesIT {
             IntStream.range(0, Repetitions.of(6, 13)).mapToObj(i -> "h" + i).toList();
     private static final Pattern RESTORED = Pattern.compile("\\[state .* continues with its state of (\\S+) ");
 
-    @TempDir
-    static Path serverDirectory;
-
-    private static Network network;
-    private static PostgresServer postgres;
-    private static Image image;
-    private static int databases;
-
-    @TempDir
-    Path directory;
-
-    private final String database = "orders" + databases++;
-    private Path logs;
     private Deployment pods;
 
     @BeforeAll
     static void startServer() throws IOException {
-        network = Network.reachable(HOSTS);
+        startWithHosts(HOSTS);
         // A node on this host must choose the address that routes to the database.
         Program.of("ip", "addr", "add", "198.19.0.1/24", "dev", "eth0")
                 .under(network.on(HOSTS.get(1)))
                 .succeed();
-        postgres = PostgresServer.durable(serverDirectory, network.bridgeAddress());
-        image = new Image(serverDirectory);
         try (Deployment first =
                 new Deployment(network, HOSTS, serverDirectory, host -> disposable("postgres", 0, serverDirectory))) {
             first.scaleTo(1);
@@ -80,26 +57,6 @@ class DisposableInstancesIT {
 
     private static Program disposable(String database, int leaseSeconds, Path directory) {
         return image.instance().with(postgres.url(database), String.valueOf(leaseSeconds), directory.toString());
-    }
-
-    @AfterAll
-    static void stopServer() {
-        try {
-            if (postgres != null) {
-                postgres.close();
-            }
-        } finally {
-            network.close();
-        }
-    }
-
-    @BeforeEach
-    void createDatabase(TestInfo test) throws IOException {
-        Path parent = Files.createDirectories(Path.of("target", "disposable"));
-        logs = Files.createTempDirectory(
-                parent, test.getTestMethod().orElseThrow().getName() + "-");
-        postgres.start();
-        postgres.execute("CREATE DATABASE " + database);
     }
 
     @AfterEach
@@ -399,9 +356,5 @@ class DisposableInstancesIT {
 
     private static double secondsSince(long nanos) {
         return (System.nanoTime() - nanos) / 1e9;
-    }
-
-    private static void figure(String format, Object... values) {
-        System.out.println("FIGURE " + String.format(Locale.ROOT, format, values));
     }
 }

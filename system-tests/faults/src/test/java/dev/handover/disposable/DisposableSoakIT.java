@@ -5,11 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.Repetitions;
 import dev.handover.Tier;
-import dev.handover.harness.Network;
-import dev.handover.harness.PostgresServer;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,16 +14,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Random faults for {@code handover.soak.seconds} among disposable instances with default settings, on PostgreSQL. The
  * manual promises that none of them loses a write. The summary is the line that begins with {@code FIGURE}.
  */
 @Tag(Tier.LONG)
-class DisposableSoakIT {
+class DisposableSoakIT extends Testbed {
     private static final Duration TIME = Duration.ofSeconds(Long.getLong("handover.soak.seconds", 20));
     private static final List<String> HOSTS =
             IntStream.range(0, 6).mapToObj(i -> "h" + i).toList();
@@ -46,26 +42,20 @@ class DisposableSoakIT {
         DATABASE_FROZEN
     }
 
-    @TempDir
-    Path directory;
-
     private final long seed = Repetitions.seed();
     private final Random random = new Random(seed);
-    private Network network;
-    private PostgresServer postgres;
     private Deployment pods;
 
+    @BeforeAll
+    static void startServer() throws IOException {
+        startWithHosts(HOSTS);
+    }
+
     @Test
-    void shouldLoseNothingWhateverHappens() throws IOException {
-        Path logs = Files.createTempDirectory(Files.createDirectories(Path.of("target", "disposable")), "soak-");
-        Image image = new Image(directory);
-        try (Network hosts = Network.reachable(HOSTS);
-                PostgresServer server = PostgresServer.durable(directory, hosts.bridgeAddress());
-                Deployment deployment = new Deployment(hosts, HOSTS, logs, host -> image.of(
-                                Instance.class, "-D" + Instance.DEFAULTS + "=true", "-D" + Workload.COUNTS + "=true")
-                        .with(server.url("postgres"), "0", directory.toString()))) {
-            network = hosts;
-            postgres = server;
+    void shouldLoseNothingWhateverHappens() {
+        try (Deployment deployment = new Deployment(network, HOSTS, logs, host -> image.of(
+                        Instance.class, "-D" + Instance.DEFAULTS + "=true", "-D" + Workload.COUNTS + "=true")
+                .with(postgres.url(database), "0", directory.toString()))) {
             pods = deployment;
             check(soak());
         } catch (AssertionError e) {
@@ -147,8 +137,8 @@ class DisposableSoakIT {
         assertThat(ledger.of("failed"))
                 .as("writes that were acknowledged, and then not there")
                 .noneMatch(failure -> failure.detail().contains("was acknowledged"));
-        System.out.printf(
-                "FIGURE %d s, %d writes and %d reads checked, %d calls failed; faults: %s%n",
+        figure(
+                "%d s, %d writes and %d reads checked, %d calls failed; faults: %s",
                 TIME.toSeconds(),
                 ledger.of("put").size() + ledger.of("add").size(),
                 ledger.of("read").size(),

@@ -5,11 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.Repetitions;
 import dev.handover.harness.Child;
-import dev.handover.harness.Network;
-import dev.handover.harness.PostgresServer;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,80 +17,45 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A job on disposable instances with PostgreSQL and default settings, each a process on a host of its own. With {@code
  * -Dhandover.jobs.full=true} or {@code -Plong}, the tests have their full length and check the times of failovers.
- * Figures are printed in lines that begin with {@code FIGURE}. The logs are in {@code target/jobs}.
+ * Figures are printed in lines that begin with {@code FIGURE}. The logs are in {@code target/disposable}.
  */
 @Tag(Repetitions.TAG)
 @Timeout(1800)
-class JobPatienceIT {
+class JobPatienceIT extends Testbed {
     private static final boolean FULL = Boolean.getBoolean("handover.jobs.full") || Repetitions.of(0, 1) == 1;
     private static final List<String> HOSTS =
             IntStream.range(0, 10).mapToObj(i -> "j" + i).toList();
     private static final int ENDLESS_SECONDS = 86_400;
     private static final double PATIENCE_SECONDS = 10;
 
-    @TempDir
-    static Path directory;
-
-    private static Network network;
-    private static PostgresServer postgres;
-    private static Image image;
-    private static int databases;
-
     /** A line of a {@link JobInstance}. */
     private record Mark(Child instance, boolean begins, long nanos) {}
 
-    private final String database = "jobs" + databases++;
     private final Deque<String> freeHosts = new ArrayDeque<>(HOSTS);
     private final List<Child> all = new ArrayList<>();
     private final Map<Child, String> hosts = new HashMap<>();
-    private Path logs;
     private int runSeconds = ENDLESS_SECONDS;
 
     @BeforeAll
     static void startServer() throws IOException {
-        network = Network.reachable(HOSTS);
-        postgres = PostgresServer.durable(directory, network.bridgeAddress());
-        image = new Image(directory);
+        startWithHosts(HOSTS);
         try (Child first = image.of(JobInstance.class)
-                .with(postgres.url("postgres"), directory.toString(), "1")
+                .with(postgres.url("postgres"), serverDirectory.toString(), "1")
                 .under(network.on(HOSTS.get(0)))
                 .start()) {
             first.awaitLine("its readiness", "ready"::equals);
             first.terminate();
             first.awaitExit(); // leaves the archive of classes
         }
-    }
-
-    @AfterAll
-    static void stopServer() {
-        try {
-            if (postgres != null) {
-                postgres.close();
-            }
-        } finally {
-            network.close();
-        }
-    }
-
-    @BeforeEach
-    void createDatabase(TestInfo test) throws IOException {
-        Path parent = Files.createDirectories(Path.of("target", "jobs"));
-        logs = Files.createTempDirectory(
-                parent, test.getTestMethod().orElseThrow().getName() + "-");
-        postgres.execute("CREATE DATABASE " + database);
     }
 
     @AfterEach
@@ -281,9 +242,5 @@ class JobPatienceIT {
                 sorted.get(sorted.size() / 2),
                 sorted.get(sorted.size() - 1),
                 sorted.size());
-    }
-
-    private static void figure(String format, Object... values) {
-        System.out.println("FIGURE " + String.format(Locale.ROOT, format, values));
     }
 }
