@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
-import dev.handover.Repetitions;
 import dev.handover.Tier;
 import dev.handover.TransferRefusedException;
 import dev.handover.election.zookeeper.TcpProxy;
@@ -66,7 +65,6 @@ class LeaderElectionTest {
     }
 
     @Test
-    @Tag(Repetitions.TAG)
     void shouldGiveEveryLeaderAGreaterEpochAndReleaseAtOnceInOrder() throws Exception {
         LeaderElection a = ensemble.candidate(ensemble.client(ensemble.connectString(), Duration.ofSeconds(30)), "a");
         Leadership.Leading first = awaitLeading(a);
@@ -80,7 +78,7 @@ class LeaderElectionTest {
         assertThat(a.current()).isEqualTo(new Leadership.Following(null, first.epoch()));
         Leadership.Leading second = awaitLeading(b);
         assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - closing))
-                .isLessThan(Repetitions.of(15_000, 1000)); // did not wait for the session's end
+                .isLessThan(15_000); // did not wait for the session's end
         assertThat(second.epoch()).isGreaterThan(first.epoch());
         LastChange change = b.lastChange().orElseThrow();
         assertThat(change.leader()).isEqualTo("b");

@@ -68,7 +68,6 @@ class TwoBelieversTest {
     }
 
     @Test
-    @Tag(Repetitions.TAG)
     void shouldNotBelieveLongerThanItWasConfirmedThoughNobodySaysSo() throws Exception {
         TcpProxy proxy = ensemble.proxy();
         CuratorFramework silent = withoutEvents(ensemble.client(proxy.connectString(), Ensemble.SESSION));
@@ -85,13 +84,9 @@ class TwoBelieversTest {
         Await.until("b follows", () -> b.current() instanceof Leadership.Following);
         proxy.loseRequests(true);
         proxy.loseAnswers(true); // the connection stands and nothing comes: no event at all
-        long from = System.nanoTime();
-        Await.until("no longer valid", () -> !leading.isValid());
-        assertThat(System.nanoTime() - from)
-                .isLessThanOrEqualTo(Ensemble.SESSION
-                        .dividedBy(2)
-                        .plusMillis(Repetitions.of(5000, 300))
-                        .toNanos());
+        long leaseEnd = System.nanoTime() + Ensemble.SESSION.dividedBy(2).toNanos();
+        Await.until("the end of the last confirmed lease", () -> System.nanoTime() - leaseEnd > 0);
+        assertThat(leading.isValid()).isFalse();
         awaitLeading(b);
         assertThat(stillValid).isFalse();
     }

@@ -94,7 +94,7 @@ class StateJarIT {
 
         assertThat(page)
                 .contains("    jmh/with-round-trip 20000 java -jar", "Each of 6 instances")
-                .containsPattern("A round trip takes 2[0-4]\\.\\d\\d ms");
+                .containsPattern("A round trip takes ([2-9]\\d|\\d{3,})\\.\\d\\d ms"); // at least the delay
     }
 
     private String state(String options) {

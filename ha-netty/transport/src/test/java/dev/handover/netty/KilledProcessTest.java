@@ -3,7 +3,6 @@ package dev.handover.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.NodeId;
-import dev.handover.Repetitions;
 import dev.handover.Tier;
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
@@ -20,13 +19,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A process is killed with SIGKILL: the others must know within milliseconds. */
+/** A process is killed with SIGKILL: the others notice it without a time-out. */
 @Timeout(120)
 @Tag(Tier.SYSTEM)
 class KilledProcessTest {
     private static final Logger LOG = LoggerFactory.getLogger(KilledProcessTest.class);
     /** Generous for a loaded machine; about one millisecond is usual, see the log. */
-    private static final long BOUND_MILLIS = Repetitions.of(5000, 500);
+    private static final long BOUND_MILLIS = 5000;
 
     @TempDir
     private Path directory;
@@ -34,7 +33,6 @@ class KilledProcessTest {
     /** With TLS, too: what is seen is TCP's. */
     @ParameterizedTest
     @CsvSource({"true, false", "false, false", "true, true"})
-    @Tag(Repetitions.TAG)
     void shouldReportRefusedRightAfterAPeerProcessWasKilled(boolean epoll, boolean secured) throws Exception {
         TlsOptions tls = null;
         List<String> files = List.of();

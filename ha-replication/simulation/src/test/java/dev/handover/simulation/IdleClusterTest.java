@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.Tier;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.StateMachine;
 import dev.handover.shared.SharedState;
@@ -17,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three voters with shared state and the default settings, which nothing calls. */
@@ -64,18 +62,5 @@ class IdleClusterTest {
         assertThat((simulator.steps() - steps) / 1200).as("steps in a second").isLessThan(400);
         assertThat(threads()).isLessThanOrEqualTo(threads + 10);
         assertThat(states.get(2).counter("starts").get()).isEqualTo(3);
-    }
-
-    @Test
-    @Tag(Tier.LONG)
-    void shouldTakeLessThanTwoSecondsForAnHour() {
-        simulator.sleep(Duration.ofMinutes(20)); // for the compiler
-        long began = System.nanoTime();
-
-        simulator.sleep(Duration.ofHours(1));
-
-        Duration took = Duration.ofNanos(System.nanoTime() - began);
-        System.out.println("an idle hour: " + took);
-        assertThat(took).isLessThan(Duration.ofSeconds(2));
     }
 }

@@ -17,9 +17,8 @@ import org.junit.jupiter.api.BeforeAll;
 /** Runs processes of {@link LoneApplication}, with a database of PostgreSQL for each test. */
 abstract class ApplicationsOnPostgres extends Testbed {
     static final String WRITE_THROUGH = "-D" + LoneApplication.WRITE_THROUGH + "=true";
-    static final boolean FULL = Repetitions.of(0, 1) == 1;
     /** Without the mark, the wait is more than 40 s. */
-    private static final long SERVES_MILLIS = FULL ? 5_000 : 30_000;
+    private static final long SERVES_MILLIS = 30_000;
 
     final List<Child> all = new ArrayList<>();
 

@@ -24,14 +24,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * A job on disposable instances with PostgreSQL and default settings, each a process on a host of its own. With {@code
- * -Dhandover.jobs.full=true} or {@code -Plong}, the tests have their full length and check the times of failovers.
+ * A job on disposable instances with PostgreSQL and default settings, each a process on a host of its own.
+ * {@code JobPatienceTest} checks the exact times.
  * Figures are printed in lines that begin with {@code FIGURE}. The logs are in {@code target/disposable}.
  */
 @Tag(Repetitions.TAG)
 @Timeout(1800)
 class JobPatienceIT extends Testbed {
-    private static final boolean FULL = Boolean.getBoolean("handover.jobs.full") || Repetitions.of(0, 1) == 1;
     private static final List<String> HOSTS =
             IntStream.range(0, 10).mapToObj(i -> "j" + i).toList();
     private static final int ENDLESS_SECONDS = 86_400;
@@ -69,8 +68,8 @@ class JobPatienceIT extends Testbed {
         List<Child> three = new ArrayList<>(add(1));
         long begun = awaitStartAfter(Long.MIN_VALUE).nanos();
         three.addAll(add(2));
-        for (Child slow : FULL ? three : three.subList(0, 2)) {
-            for (int i = 0; i < (FULL ? 380 : 6); i++) {
+        for (Child slow : three.subList(0, Repetitions.of(2, 3))) {
+            for (int i = 0; i < Repetitions.of(6, 380); i++) {
                 pause(slow, 300);
                 pass(200);
             }
@@ -78,7 +77,7 @@ class JobPatienceIT extends Testbed {
             pass(2500); // the holder reads the database again
         }
         add(7);
-        pass(FULL ? 10_000 : 1000);
+        pass(Repetitions.of(1000, 10_000));
 
         List<Mark> marks = marks();
         long starts = marks.stream().filter(Mark::begins).count();
@@ -94,7 +93,7 @@ class JobPatienceIT extends Testbed {
         add(1);
         awaitStartAfter(Long.MIN_VALUE);
         add(1);
-        int replacements = FULL ? 50 : 3;
+        int replacements = Repetitions.of(3, 50);
         for (int i = 0; i < replacements; i++) {
             add(1);
             Child holder = holder();
@@ -122,7 +121,7 @@ class JobPatienceIT extends Testbed {
     void shouldContinueAtOnceWhenTheHolderIsKilled() {
         add(2);
         List<Double> gaps = new ArrayList<>();
-        for (int i = 0; i < (FULL ? 20 : 1); i++) {
+        for (int i = 0; i < Repetitions.of(1, 20); i++) {
             add(1);
             Child holder = holder();
             long killed = System.nanoTime();
@@ -132,7 +131,7 @@ class JobPatienceIT extends Testbed {
         }
 
         figure("holder killed: %s", describe(gaps));
-        assertThat(gaps).allMatch(gap -> gap < (FULL ? 1 : PATIENCE_SECONDS / 2));
+        assertThat(gaps).allMatch(gap -> gap < PATIENCE_SECONDS / 2);
     }
 
     @Test
@@ -140,7 +139,7 @@ class JobPatienceIT extends Testbed {
         add(2);
         List<Double> ends = new ArrayList<>();
         List<Double> gaps = new ArrayList<>();
-        for (int i = 0; i < (FULL ? 5 : 1); i++) {
+        for (int i = 0; i < Repetitions.of(1, 5); i++) {
             add(1);
             Child holder = holder();
             long cut = System.nanoTime();
@@ -160,7 +159,7 @@ class JobPatienceIT extends Testbed {
         figure(
                 "holder's host silent: the job has ended after %s, and continues after %s",
                 describe(ends), describe(gaps));
-        assertThat(gaps).allMatch(gap -> gap < (FULL ? PATIENCE_SECONDS + 2 : 3 * PATIENCE_SECONDS));
+        assertThat(gaps).allMatch(gap -> gap < 3 * PATIENCE_SECONDS);
     }
 
     /** Starts instances at the same time, and returns when all could take over the job. */

@@ -22,6 +22,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class LargeStateIT extends ApplicationsOnPostgres {
     private static final int MEGABYTES = Integer.getInteger("losses.megabytes", 200);
+    /** The store lease limits a loss, however slow the machine is. */
+    private static final long LEASE_MILLIS = 30_000;
+
     /** Each event directly follows a bulk load of this size. */
     private static final String BURST = "load " + MEGABYTES / 10;
 
@@ -53,14 +56,14 @@ class LargeStateIT extends ApplicationsOnPostgres {
 
         drawn = loadWithPartner();
         killAtOnce(running);
-        checkNext("all are killed at once", drawn, 2_000);
+        checkNext("all are killed at once", drawn, LEASE_MILLIS); // SlowDatabaseTest demands about 2 s
 
         drawn = loadWithPartner() + killWhileTableIsLocked();
-        checkNext("all are killed while the table is locked", drawn, 30_000);
+        checkNext("all are killed while the table is locked", drawn, LEASE_MILLIS);
 
         drawn = loadWithPartner();
         running.forEach(child -> ask(child, "disconnect"));
-        checkNext("all lose the database", drawn + ask(running.get(0), "draw 40000"), 30_000);
+        checkNext("all lose the database", drawn + ask(running.get(0), "draw 40000"), LEASE_MILLIS);
     }
 
     private void rewriteState() {

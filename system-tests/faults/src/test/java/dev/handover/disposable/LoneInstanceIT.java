@@ -1,6 +1,5 @@
 package dev.handover.disposable;
 
-import dev.handover.Await;
 import dev.handover.Repetitions;
 import dev.handover.harness.Child;
 import java.io.IOException;
@@ -12,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * An instance that is alone, as a process with PostgreSQL. With {@code -Plong}, counts have their full size, and times
- * are checked. Figures are printed in lines that begin with {@code FIGURE}.
+ * An instance that is alone, as a process with PostgreSQL. Figures are printed in lines that begin with {@code FIGURE}.
+ * {@code LoneInstanceTest} checks the times.
  */
 @Tag(Repetitions.TAG)
 class LoneInstanceIT extends ApplicationsOnPostgres {
@@ -33,19 +32,14 @@ class LoneInstanceIT extends ApplicationsOnPostgres {
     }
 
     @Test
-    void shouldLoseNothingWhenThreeAreKilledTwoSecondsApart() throws IOException {
-        List<Child> three = List.of(start(), start(), start());
-        Await.until("three members", () -> ask(three.get(0), "members").equals("3"));
+    void shouldLoseNothingWhenThreeAreKilledInTurn() throws IOException {
+        List<Child> three = startInSync(3);
         three.forEach(child -> ask(child, "count"));
         Child last = three.get(2);
         for (Child victim : three) {
+            awaitMembers(last, 3 - three.indexOf(victim));
             long begun = System.nanoTime();
-            String members = String.valueOf(3 - three.indexOf(victim));
-            if (!FULL) { // a busy machine can need longer to notice a death
-                Await.until(members + " members", () -> ask(last, "members").equals(members));
-                begun = System.nanoTime();
-            }
-            while (System.nanoTime() - begun < TimeUnit.SECONDS.toNanos(FULL || victim != last ? 2 : 6)) {
+            while (System.nanoTime() - begun < TimeUnit.SECONDS.toNanos(victim == last ? 6 : 2)) {
                 awaitWrites(last, 1);
             }
             victim.kill();

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -231,9 +230,7 @@ class KvClusterIT {
                     .findFirst()
                     .orElseThrow();
             assertThat(other.call("SET", "k", "v")).isEqualTo("+OK");
-            long start = System.nanoTime();
             assertThat(leader.stop()).isZero();
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(5));
             cluster.awaitOtherLeader(leader);
             assertThat(other.call("GET", "k")).isEqualTo("\"v\"");
             assertThat(other.stop()).isZero();

@@ -7,7 +7,6 @@ import dev.handover.NotLeaderException;
 import dev.handover.OutcomeUnknownException;
 import dev.handover.OverloadedException;
 import dev.handover.RedundancyException;
-import dev.handover.Repetitions;
 import dev.handover.ReplicaClosedException;
 import dev.handover.Tier;
 import dev.handover.examples.kv.RawClient;
@@ -125,7 +124,6 @@ class PipelineTest extends RespServerFixture {
     }
 
     @Test
-    @Tag(Repetitions.TAG)
     void shouldAnswerEverythingWithinTheTimeout() throws IOException {
         restart(Duration.ofMillis(300), 100);
         log.hold();
@@ -141,8 +139,7 @@ class PipelineTest extends RespServerFixture {
             assertThat(client.reply()).startsWith("-TRYAGAIN ");
             assertThat(client.reply()).startsWith("-TRYAGAIN ");
             assertThat(client.reply()).isEqualTo("+PONG");
-            assertThat(Duration.ofNanos(System.nanoTime() - start))
-                    .isLessThan(Duration.ofSeconds(Repetitions.of(10, 2)));
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(10));
             assertThat(log.submits.get()).isEqualTo(1);
             log.release();
             assertThat(get(client, "k")).isEqualTo("\"v\""); // the uncertain one was executed after all

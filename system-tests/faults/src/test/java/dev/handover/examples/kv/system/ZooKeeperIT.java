@@ -3,7 +3,6 @@ package dev.handover.examples.kv.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
-import dev.handover.Repetitions;
 import dev.handover.Tier;
 import dev.handover.examples.kv.KvNode;
 import dev.handover.examples.kv.RawClient;
@@ -16,7 +15,7 @@ class ZooKeeperIT extends SystemTest {
     /** Longer than ZooKeeper's session time-out of 10 s. */
     private static final Duration AWAY = Duration.ofSeconds(12);
 
-    private static final Duration NO_PAUSE = Duration.ofMillis(Repetitions.of(4000, 1500));
+    private static final Duration NO_PAUSE = Duration.ofSeconds(4);
 
     @Test
     @Tag(Tier.LONG)
@@ -43,7 +42,6 @@ class ZooKeeperIT extends SystemTest {
     }
 
     @Test
-    @Tag(Repetitions.TAG)
     void shouldFailFastWhenTheLeaderDiesWhileZooKeeperIsAway() throws Exception {
         play((cluster, load) -> {
             long from = System.nanoTime();
