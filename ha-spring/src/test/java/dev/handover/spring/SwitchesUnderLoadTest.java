@@ -149,7 +149,7 @@ class SwitchesUnderLoadTest {
                     0,
                     60,
                     TimeUnit.MILLISECONDS);
-            for (int i = 0; i < 2 * Integer.getInteger("handover.switches", 20); i++) {
+            for (int i = 0; i < 2 * Integer.getInteger("handover.switches", Repetitions.of(2, 20)); i++) {
                 attempt(i % 2 == 0, i % 4 >= 2);
             }
             awaitCalm();

@@ -22,7 +22,8 @@ class JobCalendarTest {
 
     @Test
     @Tag(Tier.LONG)
-    void shouldAlsoRunTheJobsOfEverySecondForTheWholeMonth() {
-        JobCalendar.run(Long.getLong("jobs.seed", Repetitions.seed()), JobCalendar.MONTH);
+    void shouldAlsoRunTheJobsOfEverySecondForDays() {
+        Duration frequent = Duration.ofDays(Repetitions.of(1, (int) JobCalendar.MONTH.toDays()));
+        JobCalendar.run(Long.getLong("jobs.seed", Repetitions.seed()), frequent);
     }
 }

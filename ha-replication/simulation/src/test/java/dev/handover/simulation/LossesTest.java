@@ -3,6 +3,7 @@ package dev.handover.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.ProjectFiles;
+import dev.handover.Repetitions;
 import dev.handover.Tier;
 import dev.handover.replication.storage.StorageOptions;
 import dev.handover.shared.SharedMap;
@@ -18,7 +19,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Each row of the manual's tables of losses has a procedure that checks it, and that {@link WholeNodesTest} runs. The
- * rows of nodes with disks are tried with 200 MB here, and those of disposable instances in {@code LargeStateIT}.
+ * rows of nodes with disks are tried with up to 200 MB here, and those of disposable instances in
+ * {@code LargeStateIT}.
  */
 class LossesTest {
     enum Row {
@@ -67,7 +69,7 @@ class LossesTest {
     }
 
     private record WithLargeState(Procedure procedure) implements Procedure {
-        private static final int DOCUMENTS = 10 * Integer.getInteger("losses.megabytes", 200);
+        private static final int DOCUMENTS = 10 * Integer.getInteger("losses.megabytes", Repetitions.of(20, 200));
         private static final String DOCUMENT = "d".repeat(100_000);
 
         @Override

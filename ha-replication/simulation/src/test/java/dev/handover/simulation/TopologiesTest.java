@@ -90,7 +90,7 @@ class TopologiesTest {
                         Writes.values())
                 .filter(writes -> writes != Writes.DISKS)
                 // Outside the long tier, each place has one kind of reads.
-                .filter(writes -> Repetitions.of(0, 1) == 1
+                .filter(writes -> Boolean.getBoolean("handover.test.long")
                         || writes.ordinal() == topology.reads().ordinal() + 1)
                 .map(writes -> Arguments.of(topology, writes)));
     }

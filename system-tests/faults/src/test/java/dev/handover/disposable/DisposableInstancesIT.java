@@ -25,18 +25,18 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Disposable instances with PostgreSQL, each a process on a host of its own, under the load of {@link Workload}. With
- * {@code -Plong}, counts, outages and the store lease have their full size. Figures are printed in lines that begin
+ * {@code handover.test.long}, the store lease has its default length. Figures are printed in lines that begin
  * with {@code FIGURE}. The logs of the instances are in {@code target/disposable}.
  */
 @Tag(Repetitions.TAG)
 class DisposableInstancesIT extends Testbed {
-    private static final boolean FULL = Repetitions.of(0, 1) == 1;
+    private static final boolean FULL = Boolean.getBoolean("handover.test.long");
     private static final int DEFAULT_LEASE = 0;
     /** The lease, in seconds, of the tests that wait for its end. */
     private static final int AWAITED_LEASE = FULL ? DEFAULT_LEASE : 5;
 
     private static final List<String> HOSTS =
-            IntStream.range(0, Repetitions.of(6, 13)).mapToObj(i -> "h" + i).toList();
+            IntStream.range(0, FULL ? 13 : 6).mapToObj(i -> "h" + i).toList();
     private static final Pattern RESTORED = Pattern.compile("\\[state .* continues with its state of (\\S+) ");
 
     private Deployment pods;
@@ -171,7 +171,7 @@ class DisposableInstancesIT extends Testbed {
             Await.until("the node keeps only two connections", () -> Integer.parseInt(pod.ask("borrowed")) <= 2);
         }
         pods.running().forEach(pod -> assertThat(pod.ask("exhaust")).isNotEqualTo("0"));
-        keepRunning(Repetitions.of(0, 40));
+        keepRunning(FULL ? 40 : 0);
         pods.kill(List.of(pods.leader(STATE)));
         pods.running().forEach(Pod::awaitWrite);
         Ledger ledger = checkNothingFailedOrLost();
@@ -192,7 +192,7 @@ class DisposableInstancesIT extends Testbed {
         pods.running()
                 .forEach(pod -> Await.until(
                         "an answer of the store", () -> pod.ask("store").equals("true")));
-        keepRunning(Repetitions.of(0, 15)); // beyond the lease that was current when the outage began
+        keepRunning(FULL ? 15 : 0); // beyond the lease that was current when the outage began
     }
 
     @Test
@@ -203,8 +203,9 @@ class DisposableInstancesIT extends Testbed {
                 .isEqualTo("DELETE 1");
         long stopped = System.nanoTime();
         postgres.stop();
-        keepRunning(Repetitions.of(8, 300));
-        long lease = Duration.ofSeconds(FULL ? 30 : AWAITED_LEASE).toNanos();
+        int leaseSeconds = FULL ? 30 : AWAITED_LEASE;
+        keepRunning(leaseSeconds + Repetitions.of(3, 270));
+        long lease = Duration.ofSeconds(leaseSeconds).toNanos();
         long leaseEnd = System.nanoTime() - (System.nanoTime() - stopped - lease) / 2;
         assertThat(pods.running()).as("pods that write without a lease").noneMatch(pod -> pod.hasWritten(leaseEnd));
         long started = System.nanoTime();

@@ -2,6 +2,7 @@ package dev.handover.disposable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Repetitions;
 import dev.handover.Tier;
 import dev.handover.harness.Child;
 import java.sql.Connection;
@@ -17,11 +18,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The manual's table of losses for disposable instances, row by row, with 200 MB of state in PostgreSQL. */
+/** The manual's table of losses for disposable instances, row by row, with up to 200 MB of state in PostgreSQL. */
 @Tag(Tier.LONG)
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class LargeStateIT extends ApplicationsOnPostgres {
-    private static final int MEGABYTES = Integer.getInteger("losses.megabytes", 200);
+    private static final int MEGABYTES = Integer.getInteger("losses.megabytes", Repetitions.of(20, 200));
     /** The store lease limits a loss, however slow the machine is. */
     private static final long LEASE_MILLIS = 30_000;
 

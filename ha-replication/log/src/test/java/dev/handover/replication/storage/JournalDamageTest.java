@@ -215,7 +215,7 @@ class JournalDamageTest extends JournalFixture {
         die();
         int damaged = 0;
         int whole = 0;
-        int step = Repetitions.of(197, 37);
+        int step = Boolean.getBoolean("handover.test.long") ? 37 : 197;
         for (int position = 0; position < frame(5); position += step) {
             Path copy = copyOf("rotten");
             flip(journalIn(copy), position);

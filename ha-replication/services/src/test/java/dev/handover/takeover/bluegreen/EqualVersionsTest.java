@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class EqualVersionsTest {
     private static final int BEFORE = 12_000;
     private static final int BAKED = 12_000;
-    private static final int SWITCHES = Repetitions.of(20, 100);
+    private static final int SWITCHES = Boolean.getBoolean("handover.test.long") ? 100 : 20;
 
     /** A version: a part of its requests fails, and latencies are spread as those of a service are. */
     private record Version(double errorRate, double medianMillis, double spread) {

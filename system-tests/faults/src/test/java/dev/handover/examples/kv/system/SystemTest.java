@@ -30,7 +30,7 @@ abstract class SystemTest {
     /** A take-over is over by then, on a slow machine too; it is far below ZooKeeper's session time-out of 10 s, which must play no part. */
     static final Duration TAKE_OVER = Duration.ofSeconds(4);
 
-    private static final Duration REST = Duration.ofMillis(Repetitions.of(5, 1));
+    private static final Duration REST = Duration.ofMillis(Boolean.getBoolean("handover.test.long") ? 1 : 5);
 
     private static final Duration LIMIT = Duration.ofMinutes(6);
 
