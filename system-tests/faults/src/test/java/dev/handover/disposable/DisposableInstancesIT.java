@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.Repetitions;
 import dev.handover.Role;
+import dev.handover.Tier;
 import dev.handover.disposable.Ledger.Entry;
 import dev.handover.harness.Program;
 import java.io.IOException;
@@ -73,6 +74,7 @@ class DisposableInstancesIT extends Testbed {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldReplaceInstancesUnnoticed() {
         deploy(3, DEFAULT_LEASE);
         int replacements = Repetitions.of(3, 200);
@@ -84,6 +86,7 @@ class DisposableInstancesIT extends Testbed {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldScaleToZeroAndBackUnnoticed() {
         deploy(1, DEFAULT_LEASE);
         pods.scaleTo(Repetitions.of(4, 8));
@@ -131,6 +134,7 @@ class DisposableInstancesIT extends Testbed {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldContinueWithOneOfThree() {
         deploy(3, DEFAULT_LEASE);
         Pod leader = pods.leader(STATE);
@@ -144,6 +148,7 @@ class DisposableInstancesIT extends Testbed {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldReturnAfterAllWereKilled() {
         deploy(Repetitions.of(2, 3), AWAITED_LEASE);
         awaitTokens(System.nanoTime());
@@ -161,6 +166,7 @@ class DisposableInstancesIT extends Testbed {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldServeThroughShortOutagesOfTheDatabase() {
         deploy(3, DEFAULT_LEASE);
         int seconds = Repetitions.of(3, 20);
@@ -196,6 +202,7 @@ class DisposableInstancesIT extends Testbed {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldContinueAfterALongOutageAndARestoredBackup() {
         deploy(3, AWAITED_LEASE);
         postgres.backUp(database, database + "_backup");
@@ -231,6 +238,7 @@ class DisposableInstancesIT extends Testbed {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldStopOldInstancesThatReturn() {
         deploy(Repetitions.of(2, 3), AWAITED_LEASE);
         awaitTokens(System.nanoTime());
@@ -263,6 +271,7 @@ class DisposableInstancesIT extends Testbed {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldWriteOnFollowersAndStandbysOfManyInstances() {
         deploy(3, DEFAULT_LEASE);
         int count = Repetitions.of(4, 12);

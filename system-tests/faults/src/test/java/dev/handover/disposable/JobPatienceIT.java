@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.harness.Child;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag(Repetitions.TAG)
 @Timeout(1800)
+@Tag(Tier.EXTENDED)
 class JobPatienceIT extends Testbed {
     private static final List<String> HOSTS =
             IntStream.range(0, 10).mapToObj(i -> "j" + i).toList();

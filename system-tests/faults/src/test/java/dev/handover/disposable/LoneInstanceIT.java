@@ -1,6 +1,7 @@
 package dev.handover.disposable;
 
 import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.harness.Child;
 import java.io.IOException;
 import java.util.List;
@@ -14,13 +15,21 @@ import org.junit.jupiter.api.Timeout;
  * An instance that is alone, as a process with PostgreSQL. Figures are printed in lines that begin with {@code FIGURE}.
  * {@code LoneInstanceTest} checks the times.
  */
-@Tag(Repetitions.TAG)
 class LoneInstanceIT extends ApplicationsOnPostgres {
     @Test
-    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void shouldLoseNothingWhenTheOnlyInstanceIsKilled() throws IOException {
+        killTheOnlyInstance(1);
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void shouldLoseNothingInManyKills() throws IOException {
+        killTheOnlyInstance(Repetitions.of(2, 50));
+    }
+
+    private void killTheOnlyInstance(int kills) throws IOException {
         Random random = new Random(Repetitions.seed());
-        int kills = Repetitions.of(2, 50);
         for (int i = 0; i < kills; i++) {
             Child only = start();
             ask(only, "count");
@@ -32,6 +41,7 @@ class LoneInstanceIT extends ApplicationsOnPostgres {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldLoseNothingWhenThreeAreKilledInTurn() throws IOException {
         List<Child> three = startInSync(3);
         three.forEach(child -> ask(child, "count"));
@@ -49,6 +59,8 @@ class LoneInstanceIT extends ApplicationsOnPostgres {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
+    @Tag(Repetitions.TAG)
     void shouldLoseNoWriteOfSixteenThreads() throws IOException {
         writeConcurrentlyAndKill(List.of(start()));
     }

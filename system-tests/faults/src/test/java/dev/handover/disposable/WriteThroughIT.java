@@ -12,13 +12,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Three instances with {@code writeThrough}, as processes with PostgreSQL. */
-@Tag(Tier.LONG)
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class WriteThroughIT extends ApplicationsOnPostgres {
     @Test
     void shouldLoseNothingWhenAllAreKilledAtOnce() throws IOException {
+        killAll(1);
+    }
+
+    @Test
+    @Tag(Tier.LONG)
+    void shouldLoseNothingInManyKills() throws IOException {
+        killAll(Integer.getInteger("handover.kills", Repetitions.of(2, 30)));
+    }
+
+    private void killAll(int kills) throws IOException {
         Random random = new Random(Repetitions.seed());
-        int kills = Integer.getInteger("handover.kills", 30);
         for (int i = 0; i < kills; i++) {
             List<Child> three = startInSync(3, WRITE_THROUGH);
             three.forEach(child -> ask(child, "count"));
@@ -30,6 +38,7 @@ class WriteThroughIT extends ApplicationsOnPostgres {
     }
 
     @Test
+    @Tag(Tier.LONG)
     void shouldLoseNoWriteOfSixteenThreads() throws IOException {
         writeConcurrentlyAndKill(startInSync(3, WRITE_THROUGH));
     }

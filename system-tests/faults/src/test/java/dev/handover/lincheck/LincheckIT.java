@@ -3,6 +3,7 @@ package dev.handover.lincheck;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.harness.Child;
 import dev.handover.harness.Jdk;
 import dev.handover.harness.Program;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
  * Lincheck judges maps, counters and transactions across three nodes. It runs in JVMs of its own, because it
  * instruments their classes.
  */
+@Tag(Tier.EXTENDED)
 class LincheckIT {
     private static final Duration LIMIT = Duration.ofMinutes(10);
 

@@ -24,7 +24,7 @@ class KillIT extends SystemTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
+    @Tag(Tier.EXTENDED)
     void shouldGoOnWithoutAFollower() throws Exception {
         play((cluster, load) -> {
             KvNode follower = others(cluster, cluster.leader()).get(0);
@@ -38,6 +38,7 @@ class KillIT extends SystemTest {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldKeepEverythingWhenAllAreKilledAtOnce() throws Exception {
         play((cluster, load) -> {
             for (KvNode node : cluster.nodes()) {
@@ -52,6 +53,7 @@ class KillIT extends SystemTest {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldLetTheSurvivorOfTwoGoOnAlone() {
         play(nodes(2), (cluster, load) -> {
             KvNode leader = cluster.leader();

@@ -32,7 +32,7 @@ class NetworkIT extends SystemTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
+    @Tag(Tier.EXTENDED)
     void shouldGoOnWithoutALeaderThatIsCutOff() {
         play(nodes(3).placement(Placement.in(network)), (cluster, load) -> {
             KvNode leader = cluster.leader();
@@ -56,6 +56,7 @@ class NetworkIT extends SystemTest {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldHaveOneLeaderWhenTheLeaderSeesOnlyZooKeeper() {
         play(nodes(3).placement(Placement.in(network)), (cluster, load) -> {
             KvNode leader = cluster.leader();
@@ -101,7 +102,7 @@ class NetworkIT extends SystemTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
+    @Tag(Tier.EXTENDED)
     void shouldGoOnWithoutAFollowerThatIsCutOff() {
         play(nodes(3).placement(Placement.in(network)), (cluster, load) -> {
             KvNode follower = others(cluster, cluster.leader()).get(0);

@@ -60,7 +60,7 @@ class PauseIT extends SystemTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
+    @Tag(Tier.EXTENDED)
     void shouldGoOnWithoutAFollowerThatIsPaused() throws Exception {
         play((cluster, load) -> {
             KvNode follower = others(cluster, cluster.leader()).get(0);

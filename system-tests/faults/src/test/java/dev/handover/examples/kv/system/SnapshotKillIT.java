@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * SIGKILL while a snapshot is taken or installed. A snapshot is taken several times a second, of a state that takes a while to write, and the log behind it goes at once. That a kill came in
  * the middle is seen by the unfinished file that it leaves.
  */
+@Tag(Tier.EXTENDED)
 class SnapshotKillIT extends SystemTest {
     private static final int HITS = 1;
     private static final int ATTEMPTS = 25;
@@ -42,7 +43,6 @@ class SnapshotKillIT extends SystemTest {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void shouldStartAgainWheneverItIsKilledWhileItTakesOne() {
         Random random = new Random(seed());
         play(snapshotting(), (cluster, load) -> {

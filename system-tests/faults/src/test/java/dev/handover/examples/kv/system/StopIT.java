@@ -2,11 +2,14 @@ package dev.handover.examples.kv.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Tier;
 import dev.handover.examples.kv.KvNode;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** SIGTERM. */
+@Tag(Tier.EXTENDED)
 class StopIT extends SystemTest {
     @Test
     void shouldHandOverWhenTheLeaderIsToldToStop() throws Exception {

@@ -18,7 +18,7 @@ class ZooKeeperIT extends SystemTest {
     private static final Duration NO_PAUSE = Duration.ofSeconds(4);
 
     @Test
-    @Tag(Tier.LONG)
+    @Tag(Tier.EXTENDED)
     void shouldWriteOnWithoutAPauseWhileZooKeeperIsStopped() throws Exception {
         play((cluster, load) -> {
             String epoch = cluster.leader().info().get("epoch");
