@@ -89,7 +89,8 @@
     <handover.test.tier>first</handover.test.tier>
     <handover.matrix>windows | spring-versions | ensembles | brokers | old-releases</handover.matrix>
     <handover.test.groups/>
-    <handover.outside.gate>extended,long,mutation,${handover.matrix}</handover.outside.gate>
+    <handover.test.without>nothing</handover.test.without> <!-- another tag that the gate leaves out -->
+    <handover.outside.gate>extended,long,mutation,${handover.matrix},${handover.test.without}</handover.outside.gate>
     <handover.other.tiers>system,${handover.outside.gate}</handover.other.tiers>
     <handover.system.groups>system | sampled</handover.system.groups>
     <handover.test.excluded>slow,${handover.other.tiers}</handover.test.excluded>

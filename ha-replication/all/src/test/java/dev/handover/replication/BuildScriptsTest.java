@@ -88,6 +88,18 @@ class BuildScriptsTest {
         assertThat(result.output()).containsPattern("mvn verify -Plong .* -Dhandover.test.scale=2");
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, false", "128, true"})
+    void shouldLeaveOutTheUpgradeOnlyWithoutHistoryAndSaySo(int codeOfGit, boolean isLeftOut) throws IOException {
+        script("system-tests/compatibility/src/test/resources/released/v1/commit.txt", "");
+        script("bin/git", "exit " + codeOfGit);
+
+        Program.Result result = runCi("", 0);
+
+        assertThat(result.output().contains("without=built-release")).isEqualTo(isLeftOut);
+        assertThat(summary(result).contains("NOT RUN: the upgrade")).isEqualTo(isLeftOut);
+    }
+
     @Test
     void shouldRefuseAnUnknownStageBeforeItRunsAny() throws IOException {
         Program.Result result = runCi("system", "", 0, "first", "lnog");

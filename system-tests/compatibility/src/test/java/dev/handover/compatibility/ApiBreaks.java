@@ -58,7 +58,8 @@ final class ApiBreaks {
             }
         }
         for (CtMethod method : today.find(type).getDeclaredMethods()) {
-            if (Modifier.isFinal(method.getModifiers()) && !Modifier.isFinal(today.find(type).getModifiers())) {
+            if (Modifier.isFinal(method.getModifiers())
+                    && !Modifier.isFinal(today.find(type).getModifiers())) {
                 Declaration now = today.describe(method);
                 if (earlier.stream().anyMatch(one -> one.signature().equals(now.signature()))
                         && earlier.stream().noneMatch(now::replaces)) {

@@ -65,7 +65,16 @@ class ApiBreaksTest {
                 classes.resolve("Types.java"),
                 "package %s; import java.util.List; public class Types { %s }".formatted(packageName, types));
         Path jar = Path.of(classes + ".jar");
-        run("javac", "-proc:none", "--limit-modules", "java.base", "-cp", classes.toString(), "-d", classes.toString(), source.toString());
+        run(
+                "javac",
+                "-proc:none",
+                "--limit-modules",
+                "java.base",
+                "-cp",
+                classes.toString(),
+                "-d",
+                classes.toString(),
+                source.toString());
         run("jar", "cf", jar.toString(), "-C", classes.toString(), "sample");
         return new ApiReader(Map.of(library, jar));
     }

@@ -49,7 +49,8 @@ final class ApiReader {
             try (ZipFile file = new ZipFile(jar.getValue().toFile())) {
                 for (ZipEntry entry : file.stream().toList()) {
                     if (entry.getName().endsWith(".class") && !entry.getName().endsWith("-info.class")) {
-                        libraryOfType.put(pool.makeClass(file.getInputStream(entry)).getName(), jar.getKey());
+                        libraryOfType.put(
+                                pool.makeClass(file.getInputStream(entry)).getName(), jar.getKey());
                     }
                 }
             }
@@ -121,7 +122,9 @@ final class ApiReader {
             found.addAll(supertypes(owner));
             for (CtMember member : members(owner, owner == type)) {
                 // The variables of another type can have the same names and other bounds.
-                boolean comparable = listed || member.getGenericSignature() == null || variables(owner).isEmpty();
+                boolean comparable = listed
+                        || member.getGenericSignature() == null
+                        || variables(owner).isEmpty();
                 if (overridden.add(member.getName() + member.getSignature()) && comparable) {
                     found.add(describe(member));
                 }
@@ -155,7 +158,9 @@ final class ApiReader {
             flags &= Modifier.PROTECTED;
         } else {
             kind = word(type.getAttribute("PermittedSubclasses") != null, "sealed")
-                    + word(hierarchy(type.getName()).contains("java.lang.Throwable") && isChecked(type.getName()), "checked")
+                    + word(
+                            hierarchy(type.getName()).contains("java.lang.Throwable") && isChecked(type.getName()),
+                            "checked")
                     + (type.isAnnotation() ? "@interface" : type.isInterface() ? "interface" : "class");
         }
         return Declaration.parse(word(type.getAttribute("Deprecated") != null, "deprecated")
@@ -219,7 +224,9 @@ final class ApiReader {
 
     private static String variables(CtClass type) throws BadBytecode {
         String signature = type.getGenericSignature();
-        return signature == null ? "" : variables(SignatureAttribute.toClassSignature(signature).getParameters());
+        return signature == null
+                ? ""
+                : variables(SignatureAttribute.toClassSignature(signature).getParameters());
     }
 
     private static String variables(SignatureAttribute.TypeParameter[] variables) {
@@ -236,7 +243,8 @@ final class ApiReader {
     }
 
     private static String shorten(String text) {
-        return text.replace("dev.handover.", "").replaceAll("java\\.(lang|time|util|util\\.concurrent)\\.(?=[A-Z])", "");
+        return text.replace("dev.handover.", "")
+                .replaceAll("java\\.(lang|time|util|util\\.concurrent)\\.(?=[A-Z])", "");
     }
 
     private static String list(Object[] items) {

@@ -47,7 +47,10 @@ class BuildReleaseTest {
                         """)
                 .in(directory)
                 .succeed();
-        commit = Program.of("git", "rev-parse", "HEAD^").in(directory.resolve("full")).succeed().strip();
+        commit = Program.of("git", "rev-parse", "HEAD^")
+                .in(directory.resolve("full"))
+                .succeed()
+                .strip();
     }
 
     @Test

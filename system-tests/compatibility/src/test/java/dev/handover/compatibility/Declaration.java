@@ -64,6 +64,7 @@ record Declaration(List<String> modifiers, String signature) implements Comparab
 
     @Override
     public String toString() {
-        return String.join(" ", Stream.concat(modifiers.stream(), Stream.of(signature)).toList());
+        return String.join(
+                " ", Stream.concat(modifiers.stream(), Stream.of(signature)).toList());
     }
 }

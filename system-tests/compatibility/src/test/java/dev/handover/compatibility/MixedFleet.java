@@ -44,7 +44,8 @@ final class MixedFleet implements AutoCloseable {
 
     Child startToday(String... settings) {
         Child instance = start(TODAY, settings);
-        assertThat(ask(instance, "library")).doesNotContain(released.getFileName().toString());
+        assertThat(ask(instance, "library"))
+                .doesNotContain(released.getFileName().toString());
         return instance;
     }
 

@@ -37,6 +37,9 @@ record Release(String name) {
     /** The tag of a system test that runs with the last release, and with all in the matrix tier. */
     static final String EACH = "each-release";
 
+    /** The tag of a test of the gate that calls {@link #jar}, and so needs the git history. */
+    static final String BUILT = "built-release";
+
     /** Returns the releases whose nodes and data this tier tests. */
     static List<Release> tested() throws IOException {
         return Tier.isMatrix() ? all() : List.of(last());

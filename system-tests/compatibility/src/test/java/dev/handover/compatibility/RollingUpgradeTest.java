@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("dev.handover.compatibility.Release#tested")
 @Tag(Tier.SYSTEM)
 @Tag(Release.EACH)
+@Tag(Release.BUILT)
 class RollingUpgradeTest {
     private static final int DEFAULT = 0;
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("dev.handover.compatibility.Release#withSchedules")
 @Tag(Tier.SYSTEM)
 @Tag(Release.EACH)
+@Tag(Release.BUILT)
 class SchedulesAndColoursUpgradeTest {
     @Parameter
     Release release;

@@ -74,6 +74,7 @@ class StoredDatabaseTest {
     }
 
     @Test
+    @Tag(Release.BUILT)
     void shouldLoseNothingInARollingUpgradeAndOnTheWayBack() throws Exception {
         try (ReleasedLibraries released = new ReleasedLibraries(release)) {
             Callable<DatabaseInstance> earlier = () -> released.startDisposable(database, newHost());

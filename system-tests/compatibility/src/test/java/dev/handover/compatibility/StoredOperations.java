@@ -47,7 +47,11 @@ final class StoredOperations implements AutoCloseable {
                 .archiveBesideTable(true)
                 .commandTimeout(Await.LIMIT)
                 .start();
-        colours = BlueGreen.builder(node, "shop").colour("blue").version(version).buildId("build").start();
+        colours = BlueGreen.builder(node, "shop")
+                .colour("blue")
+                .version(version)
+                .buildId("build")
+                .start();
         prices = SharedState.join(node).map("prices");
         Jobs.recurring(node, JOB).fixedDelay(Duration.ofDays(36_500)).execute(task);
     }
@@ -103,7 +107,8 @@ final class StoredOperations implements AutoCloseable {
         })) {
             instance.awaitRuns(1);
             JobBoard stored = JobBoard.of(instance.node.records(), List.of());
-            Await.until("the job is in the catalog", () -> !Await.get(stored.refresh()).isEmpty());
+            Await.until("the job is in the catalog", () -> !Await.get(stored.refresh())
+                    .isEmpty());
             Await.get(JobBoard.of(instance.node).pause(JOB, "alice"));
             Await.value("the wanted version", () -> instance.colours.status().wantedVersion(), "1.0@build"::equals);
             index = instance.archivePrice("restored");

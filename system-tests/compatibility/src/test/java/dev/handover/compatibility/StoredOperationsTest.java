@@ -43,7 +43,8 @@ class StoredOperationsTest {
         try (StoredOperations today = new StoredOperations(directory, "2.0", run -> {})) {
             assertThat(today.prices.get("tea")).isEqualTo("restored");
 
-            SwitchStatus status = Await.value("a stand-in", today.colours::status, one -> !one.standIn().isEmpty());
+            SwitchStatus status = Await.value(
+                    "a stand-in", today.colours::status, one -> !one.standIn().isEmpty());
             assertThat(status.wantedVersion()).isEqualTo("1.0@build");
 
             JobBoard board = JobBoard.of(today.node);
