@@ -15,7 +15,8 @@
 
   <properties>
     <handover.module>dev.handover.takeover</handover.module>
-    <handover.test.jvms>1</handover.test.jvms>
+    <handover.test.jvms>2</handover.test.jvms>
+    <handover.test.first.jvms>1</handover.test.first.jvms>
   </properties>
 
   <dependencies>

@@ -82,6 +82,12 @@
       </properties>
     </profile>
     <profile>
+      <id>extended</id>
+      <properties>
+        <argLine>-XX:+UseSerialGC -Xmn256m ${handover.test.options}</argLine>
+      </properties>
+    </profile>
+    <profile>
       <id>long</id>
       <properties>
         <argLine>-XX:+UseSerialGC -Xmn256m ${handover.test.options}</argLine>

@@ -104,7 +104,8 @@ final class ArchiveCommands {
             List<CommandResult> reports = new ArrayList<>();
             ExitCode code = ExitCode.DONE;
             for (GroupId group : groups(store)) {
-                ArchiveProgress progress = new ArchiveProgress("verified", output, arguments.host().environment());
+                ArchiveProgress progress =
+                        new ArchiveProgress("verified", output, arguments.host().environment());
                 ArchiveVerification.Report report =
                         ArchiveVerification.verify(store, Archives.keys(arguments), group, progress);
                 if (!report.problems().isEmpty()) {
@@ -181,7 +182,9 @@ final class ArchiveCommands {
             if (isWarned || plan.replaced().isPresent()) { // otherwise no copy is known that could have more
                 confirm(plan, store.description());
             }
-            RestoreResult result = plan.carryOut(directory, new ArchiveProgress("restored", output, arguments.host().environment()));
+            RestoreResult result = plan.carryOut(
+                    directory,
+                    new ArchiveProgress("restored", output, arguments.host().environment()));
             output.print(Store.describe(group, result.configuration())
                     .with("node", result.node())
                     .with("dataDirectory", result.dataDirectory().toAbsolutePath())
@@ -245,7 +248,9 @@ final class ArchiveCommands {
         if (at == null) {
             return restore;
         }
-        return at.matches("[0-9]{1,18}") ? restore.toIndex(Long.parseLong(at)) : restore.toTime(time(at, arguments.host().environment()));
+        return at.matches("[0-9]{1,18}")
+                ? restore.toIndex(Long.parseLong(at))
+                : restore.toTime(time(at, arguments.host().environment()));
     }
 
     static UUID lineage(String text) {

@@ -35,7 +35,8 @@ final class DriverSource implements DataSource {
     @Override
     public Connection getConnection() throws SQLException {
         Environment environment = Environment.SYSTEM; // a driver waits in real time
-        Executor thread = task -> environment.newThread("connect to the database", task).start();
+        Executor thread =
+                task -> environment.newThread("connect to the database", task).start();
         CompletableFuture<Connection> connecting = CompletableFuture.supplyAsync(this::connect, thread);
         try {
             return environment.get(connecting, getLoginTimeout(), TimeUnit.SECONDS);

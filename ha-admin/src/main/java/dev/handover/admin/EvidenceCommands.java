@@ -63,7 +63,9 @@ final class EvidenceCommands {
         Path file = onlyFile("evidence verify", files);
         String checkpoint = arguments.get("--checkpoint");
         String keyFile = arguments.get("--key");
-        List<PublicKey> keys = keyFile == null ? List.of() : EvidenceKey.readPublic(arguments.host().path(keyFile));
+        List<PublicKey> keys = keyFile == null
+                ? List.of()
+                : EvidenceKey.readPublic(arguments.host().path(keyFile));
         String known = checkpoint == null ? "" : checkpoints(checkpoint);
         EvidenceCheck check = EvidenceCheck.of(text(file), known, keys);
         CommandResult answer = new CommandResult()

@@ -180,7 +180,8 @@ final class Locator {
         }
         Reply plain;
         try {
-            plain = security.host().inquire(at, null, false, TIMEOUT); // only to explain; its directions are not trusted
+            plain = security.host()
+                    .inquire(at, null, false, TIMEOUT); // only to explain; its directions are not trusted
         } catch (IOException e) {
             return noNode(failure);
         }

@@ -190,7 +190,8 @@ final class Nodes implements Closeable {
         Environment environment = access.security().host().environment();
         List<CompletableFuture<List<Status>>> tasks = new ArrayList<>();
         for (Member member : members) {
-            Executor thread = task -> environment.newThread("ask " + member.node(), task).start();
+            Executor thread =
+                    task -> environment.newThread("ask " + member.node(), task).start();
             tasks.add(CompletableFuture.supplyAsync(() -> statuses(member, groups), thread));
         }
         List<Status> all = new ArrayList<>();

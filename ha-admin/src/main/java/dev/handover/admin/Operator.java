@@ -35,7 +35,8 @@ record Operator(Arguments arguments) {
         try {
             Store.answer(
                     new ActionLog(store.records())
-                            .append(ActionLog.entry(Environment.ofHolder(store).now(), name(), String.join(" ", words), true)),
+                            .append(ActionLog.entry(
+                                    Environment.ofHolder(store).now(), name(), String.join(" ", words), true)),
                     store);
         } catch (IOException e) {
             output.say("done, but missing from the timeline: " + e.getMessage());

@@ -71,7 +71,11 @@ final class TableRestoreCommand {
 
             if (changes) {
                 confirm(only);
-                restore.carryOut(steps, SharedCleanup::new, group -> new ArchiveProgress(group + ": restored", output, arguments.host().environment()));
+                restore.carryOut(
+                        steps,
+                        SharedCleanup::new,
+                        group -> new ArchiveProgress(
+                                group + ": restored", output, arguments.host().environment()));
             }
             output.print(
                     "groups", steps.stream().map(step -> describe(step.plan())).toList());
@@ -118,7 +122,9 @@ final class TableRestoreCommand {
                                 .map(ArchiveCommands::lineage)
                                 .toList(),
                 index,
-                at == null || index != null ? null : ArchiveCommands.time(at, arguments.host().environment()));
+                at == null || index != null
+                        ? null
+                        : ArchiveCommands.time(at, arguments.host().environment()));
     }
 
     private void announce(List<TableRestore.Step> steps) {

@@ -130,7 +130,9 @@ final class AdminCluster implements AutoCloseable {
             HaNode node = run(name, () -> builder);
             if (planned) {
                 models.put(name, OpsModel.of(node));
-                node.continuity().dependencies().add(Guard.named("pay|<b>").critical().build(), "check*out*");
+                node.continuity()
+                        .dependencies()
+                        .add(Guard.named("pay|<b>").critical().build(), "check*out*");
                 if (groups.size() > 1 && node.voterStatus().isPresent()) {
                     node.leadership("nightly"); // a group without commands
                 }
@@ -193,7 +195,8 @@ final class AdminCluster implements AutoCloseable {
 
     /** Gives a node the clock that {@link #pass} moves. */
     HaNode.Builder byHand(HaNode.Builder builder) {
-        return dev.handover.replication.TestNodes.clock(builder, () -> TestEnvironment.current().currentTimeMillis() + aheadMillis.get());
+        return dev.handover.replication.TestNodes.clock(
+                builder, () -> TestEnvironment.current().currentTimeMillis() + aheadMillis.get());
     }
 
     void pass(Duration time) {
@@ -259,7 +262,8 @@ final class AdminCluster implements AutoCloseable {
                     .orElseThrow();
             Await.until("all have it", () -> nodes.values().stream()
                     .allMatch(node -> node.status(group).orElseThrow().appliedIndex() >= last));
-            Await.until("it is archived",
+            Await.until(
+                    "it is archived",
                     () -> !archived
                             || nodes.values().stream()
                                     .flatMap(node -> node.archiveStatus(group).stream())

@@ -88,7 +88,8 @@ class DrillCommandsTest {
         try (TestZooKeeper zooKeeper = TestZooKeeper.start(directory);
                 AdminCluster cluster = new AdminCluster(directory, "g")) {
             cluster.withStore(List.of("--zookeeper", zooKeeper.connectString()))
-                    .with(node -> node.drills(DrillOptions.DEFAULTS.withSettle(Duration.ZERO).withSupervised(true)))
+                    .with(node -> node.drills(
+                            DrillOptions.DEFAULTS.withSettle(Duration.ZERO).withSupervised(true)))
                     .with(node -> dev.handover.replication.TestNodes.exit(node, () -> exit.complete(null)));
             for (String name : List.of("a", "b", "c")) {
                 cluster.start(name);

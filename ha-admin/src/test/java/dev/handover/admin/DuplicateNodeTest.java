@@ -61,7 +61,8 @@ class DuplicateNodeTest {
         ReplicatedLog logOfB = b.log(GROUP).orElseThrow();
         UUID logOfFirst = logOfB.status().self().logId();
         long epoch = logOfA.status().epoch();
-        try (HaNode copy = TestNodes.node("b", zooKeeper.connectString(), directory.resolve("copy")).start()) {
+        try (HaNode copy = TestNodes.node("b", zooKeeper.connectString(), directory.resolve("copy"))
+                .start()) {
             ReplicatedLog log = copy.join(GROUP, AdminCluster.counter());
             assertThatThrownBy(() -> log.awaitInSync(Await.LIMIT).get(60, TimeUnit.SECONDS))
                     .hasRootCauseInstanceOf(ReplicaFaultedException.class)

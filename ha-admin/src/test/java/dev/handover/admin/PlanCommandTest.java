@@ -39,7 +39,8 @@ class PlanCommandTest {
     static void readTheManual(@TempDir Path work) throws Exception {
         String text = ProjectFiles.section("operations/prevention.md", "Recovery plan");
         String manual = text.split("```(sh)?\n", -1)[1];
-        typed = PlanTextTest.words(work, manual.replace("> recovery-plan.md", "").replaceFirst("a=\\S+", "VOTERS"));
+        typed = PlanTextTest.words(
+                work, manual.replace("> recovery-plan.md", "").replaceFirst("a=\\S+", "VOTERS"));
     }
 
     private static String timeless(String plan) {

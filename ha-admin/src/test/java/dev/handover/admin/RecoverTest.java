@@ -128,8 +128,7 @@ class RecoverTest extends RecoveryContract {
             hosts.stop();
             hosts.takeDisk("a");
             List<String> command = command("recover");
-            assertRefused(
-                    type("", command, "--lost", "b,c", "--yes"), "no copy of the groups [g]", "--begin-empty");
+            assertRefused(type("", command, "--lost", "b,c", "--yes"), "no copy of the groups [g]", "--begin-empty");
             assertDone(List.of(type("", command, "--lost", "b,c", "--yes", "--begin-empty")));
             hosts.start("a");
             hosts.count(1);
@@ -189,9 +188,7 @@ class RecoverTest extends RecoveryContract {
         try (AdminCluster hosts = started(Kind.VOTERS, false)) {
             hosts.stop();
             List<String> command = command("recover");
-            command.addAll(List.of(
-                    "--rolled-back",
-                    "--lost=c"));
+            command.addAll(List.of("--rolled-back", "--lost=c"));
             List<String> dry =
                     Stream.concat(command.stream(), Stream.of("--dry-run")).toList();
 

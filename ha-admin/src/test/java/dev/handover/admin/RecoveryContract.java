@@ -171,8 +171,7 @@ abstract class RecoveryContract {
             assertRefused(type("", command, "--yes"), "node a runs", "The cluster works");
             hosts.stop("a");
             hosts.count(2);
-            assertRefused(
-                    type("", command, "--yes", "--lost", "b,c"), "node b runs at", "needs all nodes stopped");
+            assertRefused(type("", command, "--yes", "--lost", "b,c"), "node b runs at", "needs all nodes stopped");
             hosts.stop();
             String[] others = {hosts.data("b").toString(), hosts.data("c").toString()};
             assertRefused(type("", command, others), "there is nothing to recover", "--rolled-back");
@@ -188,8 +187,7 @@ abstract class RecoveryContract {
     void shouldMoveBetweenAllStores() throws Exception {
         try (AdminCluster hosts = started(Kind.ZOOKEEPER, false)) {
             int count = 1;
-            for (Kind to :
-                    List.of(Kind.VOTERS, Kind.DATABASE, Kind.VOTERS, Kind.ZOOKEEPER)) {
+            for (Kind to : List.of(Kind.VOTERS, Kind.DATABASE, Kind.VOTERS, Kind.ZOOKEEPER)) {
                 hosts.stop();
                 List<String> command = command("store", "move");
                 command.addAll(options(to));
@@ -212,7 +210,10 @@ abstract class RecoveryContract {
     }
 
     long epoch() {
-        return cluster.running().stream().mapToLong(node -> node.status(GROUP).orElseThrow().epoch()).max().orElseThrow();
+        return cluster.running().stream()
+                .mapToLong(node -> node.status(GROUP).orElseThrow().epoch())
+                .max()
+                .orElseThrow();
     }
 
     private static String newDatabase() {
@@ -267,7 +268,11 @@ abstract class RecoveryContract {
     List<String> command(String... name) throws IOException {
         if (inUse == Kind.VOTERS && name[0].equals("recover")) {
             String[] words = PageCommand.of("operations/disks.md", "recover a=")
-                    .local("a=/var/lib/orders", "a=" + cluster.data("a"), "a=host1:7101,b=host2:7101,c=host3:7101", voters);
+                    .local(
+                            "a=/var/lib/orders",
+                            "a=" + cluster.data("a"),
+                            "a=host1:7101,b=host2:7101,c=host3:7101",
+                            voters);
             return Stream.concat(Stream.of(words), Stream.of("--node-cluster", AdminCluster.NAME))
                     .collect(Collectors.toCollection(ArrayList::new));
         }

@@ -132,9 +132,7 @@ class RemediesTest {
                 .contains("move the group's directory", "above all _voter")
                 .doesNotContainPattern("empty (data |one|director)");
         cluster.stop(node);
-        Files.move(
-                cluster.data(node).resolve("orders"),
-                cluster.newPlace());
+        Files.move(cluster.data(node).resolve("orders"), cluster.newPlace());
     }
 
     private String refusalOf(String node) throws Exception {

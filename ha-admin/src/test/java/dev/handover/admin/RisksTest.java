@@ -144,7 +144,8 @@ class RisksTest {
         assertThat(watch.await("a", NO_ARCHIVE, "nothing is archived").remedy()).contains("handover.archive.store=");
 
         String place = "file:" + Files.createDirectories(directory.resolve("backup"));
-        ArchiveSettings archive = ArchiveSettings.of(TestNodes.host().archive(place)).withInterval(Duration.ofMillis(100));
+        ArchiveSettings archive =
+                ArchiveSettings.of(TestNodes.host().archive(place)).withInterval(Duration.ofMillis(100));
         HaNode a = nodes.startInSync("a", () -> node("a").archive(archive));
         watch.awaitNone("a", NO_ARCHIVE);
         assertThat(watch.await("a", NOT_REHEARSED, "archive " + place).remedy())
@@ -159,7 +160,8 @@ class RisksTest {
         try (ArchiveStore opened = TestNodes.host().archive(place);
                 ConfigurationStore live = zooKeeper.connect()) {
             Rehearsal.of(opened, GROUP, () -> (StateMachine) Command::payload)
-                    .directory(directory).live(live)
+                    .directory(directory)
+                    .live(live)
                     .run();
         }
         watch.awaitNone("a", NOT_REHEARSED);
@@ -250,8 +252,8 @@ class RisksTest {
             for (int round = 0; round < 8; round++) {
                 ReplicatedLog log = a.log(GROUP).orElseThrow();
                 Await.get(CompletableFuture.allOf(IntStream.range(0, 300)
-                                .mapToObj(i -> log.submit(new byte[1]))
-                                .toArray(CompletableFuture[]::new)));
+                        .mapToObj(i -> log.submit(new byte[1]))
+                        .toArray(CompletableFuture[]::new)));
                 Await.value(
                         "the learner has the commands",
                         slow::status,
@@ -316,7 +318,8 @@ class RisksTest {
     @Test
     void shouldWriteAnUnchangedProfileOnceAnHour() throws Exception {
         HaNode a = nodes.startInSync("a", () -> nodes.byHand(node("a")));
-        nodes.pass(Duration.ofMinutes(65 - TestEnvironment.current().now().atZone(ZoneOffset.UTC).getMinute())); // a new hour has begun
+        nodes.pass(Duration.ofMinutes(
+                65 - TestEnvironment.current().now().atZone(ZoneOffset.UTC).getMinute())); // a new hour has begun
         Callable<VersionedRecord> stored = () -> {
             a.continuity().risks();
             return a.records().read("profile-a").get(60, SECONDS).orElse(new VersionedRecord(new byte[0], -1));

@@ -61,7 +61,9 @@ final class SimulatedHost implements Host {
     }
 
     DataSource dataSource(String url) {
-        return databases.computeIfAbsent(url, any -> new SimulatedDatabase(process.simulator())).dataSource(process);
+        return databases
+                .computeIfAbsent(url, any -> new SimulatedDatabase(process.simulator()))
+                .dataSource(process);
     }
 
     @Override
@@ -86,7 +88,8 @@ final class SimulatedHost implements Host {
         TransportListener node = network.listenerAt(NAME, at);
         return new Inquiry.Reply(
                 Inquiry.Kind.DIRECTIONS,
-                "node=" + node.hello().node() + "\ncluster=" + node.hello().cluster() + "\nstore=" + node.storeOptions());
+                "node=" + node.hello().node() + "\ncluster=" + node.hello().cluster() + "\nstore="
+                        + node.storeOptions());
     }
 
     /** The proxy adds the address, which messages name in their commands. */
@@ -94,17 +97,18 @@ final class SimulatedHost implements Host {
     public ConfigurationStore zooKeeper(String servers, ZooKeeperConfigurationStore.Builder client) {
         ConfigurationStore store = zooKeepers.get(servers).connect();
         Class<?>[] types = {ConfigurationStore.class, Environment.Holder.class};
-        return (ConfigurationStore) Proxy.newProxyInstance(getClass().getClassLoader(), types, (self, method, given) -> {
-            try {
-                return switch (method.getName()) {
-                    case "adminOptions" -> "--zookeeper " + servers;
-                    case "forNode" -> self;
-                    default -> method.invoke(store, given);
-                };
-            } catch (InvocationTargetException e) {
-                throw e.getCause();
-            }
-        });
+        return (ConfigurationStore)
+                Proxy.newProxyInstance(getClass().getClassLoader(), types, (self, method, given) -> {
+                    try {
+                        return switch (method.getName()) {
+                            case "adminOptions" -> "--zookeeper " + servers;
+                            case "forNode" -> self;
+                            default -> method.invoke(store, given);
+                        };
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
     }
 
     @Override

@@ -50,7 +50,8 @@ class StatusCommandTest {
     }
 
     private HaNode node(String name) throws Exception {
-        HaNode node = TestNodes.node(name, zooKeeper.connectString(), directory.resolve(name)).start();
+        HaNode node = TestNodes.node(name, zooKeeper.connectString(), directory.resolve(name))
+                .start();
         Await.get(node.join(GROUP, Command::payload).awaitInSync(Await.LIMIT));
         return node;
     }

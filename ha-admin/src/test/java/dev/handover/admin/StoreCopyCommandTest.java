@@ -43,8 +43,7 @@ class StoreCopyCommandTest {
     private ReplicatedLog join(String name, HaNode.Builder settings) {
         HaNode node = settings.failureTimeout(Duration.ofSeconds(5)).start();
         nodes.put(name, node);
-        return node.join(
-                GROUP, AdminCluster.counter());
+        return node.join(GROUP, AdminCluster.counter());
     }
 
     private ReplicatedLog withZooKeeper(String name, TestZooKeeper zooKeeper) {

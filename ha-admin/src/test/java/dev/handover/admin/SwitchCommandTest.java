@@ -53,13 +53,16 @@ class SwitchCommandTest {
             assertThat(ask("orders", "--approve", "switch").code()).isZero();
             Await.until("green is live", green::isLive);
             assertThat(ask("orders", "--abort").out()).contains("blue is live");
-            assertThat(ask("orders", "--wait").code()).as("it was not committed").isEqualTo(Admin.PROBLEMS);
+            assertThat(ask("orders", "--wait").code())
+                    .as("it was not committed")
+                    .isEqualTo(Admin.PROBLEMS);
         }
     }
 
     @Test
     void shouldWaitForTheEndOfASwitchKeepAStandInAndGoBack() throws Exception {
-        try (AdminCluster cluster = new AdminCluster(SimulatedTests.directory()).withStore(List.of("--voters", voters))) {
+        try (AdminCluster cluster =
+                new AdminCluster(SimulatedTests.directory()).withStore(List.of("--voters", voters))) {
             cluster.start("a", "b", "c");
             BlueGreen blue = start(cluster.node("a"), "blue");
             Await.until("blue is live", blue::isLive);
@@ -71,20 +74,23 @@ class SwitchCommandTest {
                 assertThat(ask("orders", "--approve", "switch").code()).isZero();
 
                 Await.until("green is live", green::isLive);
- Ran released = release.get();
+                Ran released = release.get();
                 assertThat(released.code()).as(released.toString()).isZero();
                 assertThat(released.err()).contains("waiting: ", "BAKE, green is live", "COMMITTED, green is live");
                 assertThat(ask("orders", "--idle").out().strip()).isEqualTo("blue");
             }
 
             cluster.stop("b");
-            Await.until("blue stands in", () -> ask("orders").out().contains("blue is live; switch to blue: COMMITTED"));
+            Await.until(
+                    "blue stands in", () -> ask("orders").out().contains("blue is live; switch to blue: COMMITTED"));
             assertThat(ask("orders", "--json").json()).containsEntry("standIn", true);
             assertThat(ask("orders", "--keep").out()).contains("wanted: blue", "wayBack: closed");
 
             cluster.start("b");
             try (BlueGreen green = start(cluster.node("b"), "green")) {
-                Await.until("the way back opens", () -> Boolean.TRUE.equals(ask("orders", "--json").json().get("wayBackOpen")));
+                Await.until(
+                        "the way back opens",
+                        () -> Boolean.TRUE.equals(ask("orders", "--json").json().get("wayBackOpen")));
                 assertThat(ask("orders", "--back", "--wait").out()).contains("live: green");
                 Await.until("green is live", green::isLive);
             }
@@ -97,9 +103,11 @@ class SwitchCommandTest {
                 .colour(colour)
                 .version(colour)
                 .traffic(requests())
-.takeOver(true)
-.initiallyLive("blue")
-                .plans(to -> SwitchPlan.to(to).withBakeTime(Duration.ofSeconds(15)).withApprovalBefore(Duration.ofMinutes(5), SwitchStep.SWITCH))
+                .takeOver(true)
+                .initiallyLive("blue")
+                .plans(to -> SwitchPlan.to(to)
+                        .withBakeTime(Duration.ofSeconds(15))
+                        .withApprovalBefore(Duration.ofMinutes(5), SwitchStep.SWITCH))
                 .start();
     }
 

@@ -53,8 +53,7 @@ class VoterCommandsTest {
                 .commandTimeout(Duration.ofSeconds(30))
                 .start();
         nodes.put(name, node);
-        ReplicatedLog log = node.join(
-                GROUP, AdminCluster.counter());
+        ReplicatedLog log = node.join(GROUP, AdminCluster.counter());
         log.awaitInSync(LONG).get(60, TimeUnit.SECONDS);
         return log;
     }

@@ -1,6 +1,7 @@
 package dev.handover.fencing;
 
 import dev.handover.FreePort;
+import dev.handover.Tier;
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
 import java.nio.file.Files;
@@ -10,12 +11,14 @@ import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mariadb.jdbc.MariaDbDataSource;
 
 /** Against the MariaDB of the machine's Debian packages, started here in a directory of its own on loopback. */
+@Tag(Tier.EXTENDED)
 class JdbcFenceMariaDbIT extends JdbcFenceInnoDbContract {
     @TempDir
     static Path directory;

@@ -12,6 +12,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.transport.Transport;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +45,7 @@ import org.springframework.context.support.GenericApplicationContext;
  * users.
  */
 @Timeout(120)
+@Tag(Tier.EXTENDED)
 class ActuatorPageIT {
     private static final Path CHROMIUM = Path.of("/usr/bin/chromium");
     private static final double SOON_MILLIS = 30_000;

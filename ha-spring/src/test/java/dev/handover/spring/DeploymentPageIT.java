@@ -3,6 +3,7 @@ package dev.handover.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import dev.handover.Tier;
 import dev.handover.harness.Child;
 import dev.handover.harness.Network;
 import dev.handover.harness.Program;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * stops.
  */
 @Timeout(400)
+@Tag(Tier.EXTENDED)
 class DeploymentPageIT {
     private static final Duration START = Duration.ofSeconds(120);
     private static final String WAITS = "The only in-sync replica does not answer";

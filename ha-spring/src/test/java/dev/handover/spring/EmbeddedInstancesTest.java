@@ -32,6 +32,7 @@ import org.springframework.context.annotation.Configuration;
 /** Several instances, and several contexts of tests, with an embedded ZooKeeper and the same configuration file. */
 @Timeout(120)
 @Tag(Tier.SYSTEM)
+@Tag(Tier.EXTENDED)
 class EmbeddedInstancesTest {
     @TempDir
     Path directory;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.FreePort;
 import dev.handover.ProjectFiles;
+import dev.handover.Tier;
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
 import java.io.IOException;
@@ -17,12 +18,14 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real API server accepts the manifests of docs/operations/deploy.md as they stand. No controller or pod runs. */
 @Timeout(300)
+@Tag(Tier.EXTENDED)
 class KubernetesApiIT {
     private static final Duration START = Duration.ofSeconds(180);
     private static final Path PROGRAMS = Path.of(Objects.requireNonNullElse(

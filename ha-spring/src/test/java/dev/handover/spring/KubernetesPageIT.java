@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.FreePort;
 import dev.handover.ProjectFiles;
+import dev.handover.Tier;
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
 import java.io.IOException;
@@ -13,12 +14,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The pods of docs/operations/deploy.md, as processes. Only addresses, ports and directories are replaced. */
 @Timeout(300)
+@Tag(Tier.EXTENDED)
 class KubernetesPageIT {
     private static final Duration START = Duration.ofSeconds(120);
     private static final String PLAIN =

@@ -2,6 +2,7 @@ package dev.handover.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Tier;
 import dev.handover.harness.Program;
 import java.io.File;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The jars of ha-spring are on the module path, as docs/operations/deploy.md says. Needs the jars, not their classes.
  */
 @Timeout(120)
+@Tag(Tier.EXTENDED)
 class ModulePathIT {
     private static final String APPLICATION =
             """

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
@@ -27,6 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.h2.jdbcx.JdbcDataSource;
 import org.h2.tools.Server;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +38,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * The billing job of docs/guides/jobs.md, as it stands there, in two processes. The first is killed in the middle.
  */
 @Timeout(300)
+@Tag(Tier.EXTENDED)
 public class NightlyJobPageIT {
     private static final int CUSTOMERS = 10;
     private static final int KILLED_AT = 5;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.FreePort;
+import dev.handover.Tier;
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
 import dev.handover.replication.ReplicatedLog;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +35,7 @@ import org.springframework.test.context.TestContextManager;
 
 /** The manual's Spring examples for voters and for tests. Only addresses and directories are replaced. */
 @Timeout(300)
+@Tag(Tier.EXTENDED)
 class StartPageIT {
     private static final Duration START = Duration.ofSeconds(120);
     private static final String SURROUNDINGS =

@@ -3,6 +3,7 @@ package dev.handover.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import dev.handover.Tier;
 import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +23,7 @@ import org.springframework.test.context.TestContextManager;
 
 /** The example of docs/guides/spring.md for WebFlux, on a server with one event loop. */
 @Timeout(120)
+@Tag(Tier.EXTENDED)
 class WebFluxPageIT {
     private static final String SURROUNDINGS =
             """

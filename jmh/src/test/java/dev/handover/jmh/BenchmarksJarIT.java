@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The jar as a user starts it. */
+@Tag(Tier.EXTENDED)
 class BenchmarksJarIT {
     static final String JAR =
             ProjectFiles.ROOT.resolve("jmh/target/benchmarks.jar").toString();

@@ -2,14 +2,17 @@ package dev.handover.jmh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Tier;
 import dev.handover.harness.Program;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command {@code faults} as a user starts it. The command itself fails if a fault has affected nothing. */
+@Tag(Tier.EXTENDED)
 class FaultsJarIT {
     @Test
     void shouldMeasureFaultsAndLoseNothing(@TempDir Path directory) throws Exception {

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands {@code state} and {@code web} as a user starts them. They fail if a call fails or a count is wrong. */
+@Tag(Tier.EXTENDED)
 class StateJarIT {
     private static final String RATIO = "[0-9.,∞]+ \\([0-9.,∞]+–[0-9.,∞]+\\)";
 

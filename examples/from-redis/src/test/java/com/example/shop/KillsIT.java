@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.Repetitions;
+import dev.handover.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * machine that needs longer to restart an instance, the next kill waits for that. Logs are in {@code target/kills}.
  */
 @Tag(Repetitions.TAG)
+@Tag(Tier.EXTENDED)
 class KillsIT {
     private static final Duration PERIOD = Duration.ofSeconds(10);
     /** More than the cache holds: each has 16 kB. */

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag(Tier.SYSTEM)
+@Tag(Tier.EXTENDED)
 class BootArchiveTest {
     private static final String REPLICAS = "/handover/groups/orders/replicas";
 

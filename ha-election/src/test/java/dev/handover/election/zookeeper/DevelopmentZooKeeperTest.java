@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The server in its own process, and instances of an application, which are processes as well. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag(Tier.SYSTEM)
+@Tag(Tier.EXTENDED)
 class DevelopmentZooKeeperTest {
     private static final byte[] CONTENT = {1, 2, 3};
 

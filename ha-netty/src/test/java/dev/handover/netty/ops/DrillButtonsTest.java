@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Somebody does drills on a phone, in the dark. */
 @Timeout(120)
 @Tag(Tier.SYSTEM)
+@Tag(Tier.EXTENDED)
 class DrillButtonsTest {
     private static final String TOKEN = "0123456789abcdef";
     private static final Path CHROMIUM = Path.of("/usr/bin/chromium");

@@ -1,9 +1,11 @@
 package dev.handover.replication;
 
 import dev.handover.Repetitions;
+import dev.handover.Tier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Tier.EXTENDED)
 class ReplacementsIT {
 
     @Test

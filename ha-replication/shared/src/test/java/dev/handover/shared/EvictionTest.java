@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which entries the state machine evicts. */
@@ -141,6 +142,7 @@ class EvictionTest {
     }
 
     @Test
+    @Tag(Repetitions.TAG)
     void shouldEvictTheSameWithAnotherHashFunctionAndAfterSnapshots() throws IOException {
         Random random = new Random(Repetitions.seed());
         SharedMachine other = machine(2);

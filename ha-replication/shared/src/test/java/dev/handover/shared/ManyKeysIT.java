@@ -6,6 +6,7 @@ import com.sun.management.ThreadMXBean;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.VotingNodes;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Measures many keys of a rate limit, on a node with a disk and the quota of a heap of 1 GiB. */
 @Timeout(600)
 @Tag(Repetitions.TAG)
+@Tag(Tier.EXTENDED)
 class ManyKeysIT {
     private static final int KEYS = Repetitions.of(100_000, 1_000_000);
     private static final long MIB = 1 << 20;

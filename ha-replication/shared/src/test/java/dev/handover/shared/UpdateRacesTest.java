@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Threads of the system can meet between any two statements, and those of a simulation only where they wait. */
 @Timeout(120)
+@Tag(Repetitions.TAG)
 class UpdateRacesTest {
     private static final int CALLS = Repetitions.of(60, 5000);
 

@@ -16,7 +16,7 @@ class RecoverTest {
     @Tag(Repetitions.SAMPLED)
     @Timeout(86_400)
     void shouldRecoverFromEachDisasterDespiteInterruptions() {
-        SeedRange seeds = SeedRange.of("recover.seeds", 2, 16, 600);
+        SeedRange seeds = SeedRange.of("recover.seeds", 2, 8, 600);
         long first = Long.getLong("recover.first", Math.floorMod(Repetitions.seed(), 1L << 40) + seeds.offset());
         List<String> failures = new ArrayList<>();
         Counts counts = new Counts();

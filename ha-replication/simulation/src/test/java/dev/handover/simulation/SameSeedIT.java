@@ -2,12 +2,15 @@ package dev.handover.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Tier;
 import dev.handover.harness.Program;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A seed repeats in another JVM, where identity hashes and the order of {@code Set.of} and {@code Map.of} differ. */
+@Tag(Tier.EXTENDED)
 class SameSeedIT {
 
     @Test

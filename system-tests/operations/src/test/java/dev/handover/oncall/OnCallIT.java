@@ -15,6 +15,7 @@ import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.handover.Await;
 import dev.handover.ProjectFiles;
+import dev.handover.Tier;
 import dev.handover.harness.PostgresServer;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * an outage of the database. The desktop uses only its keyboard. Screenshots go to {@code target/screenshots}.
  */
 @Timeout(600)
+@Tag(Tier.EXTENDED)
 class OnCallIT {
     private static final int PATIENCE_MILLIS = 60_000;
     private static final String PAYOUTS = "[data-job='payouts/Shop.payOut']";

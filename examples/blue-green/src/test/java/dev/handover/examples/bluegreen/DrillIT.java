@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Real processes of two versions, in short form. */
 @Timeout(180)
+@Tag(Tier.EXTENDED)
 class DrillIT {
     @Test
     void shouldSwitchAndBeTakenBackWithoutAFailedRequest() throws Exception {

@@ -84,6 +84,7 @@ class DemoIT {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldLeaveNothingBehindWhenItIsInterrupted() throws Exception {
         Child demo = demo("--rounds", "1000", "--writers", "2", "--plain");
         demo.awaitLine("leader ");
@@ -99,6 +100,7 @@ class DemoIT {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldTakeItsServersAlongWhenItIsKilled() throws Exception {
         Child demo = demo("--rounds", "1000", "--writers", "0", "--plain");
         demo.awaitLine("leader ");
@@ -111,6 +113,7 @@ class DemoIT {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldExplainWrongOptions() throws Exception {
         Child demo = demo("--rounds", "many");
         assertThat(demo.awaitExit()).isEqualTo(2);
@@ -118,6 +121,7 @@ class DemoIT {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldSayWhyItFailed() throws Exception {
         Path jar = directory.resolve("no-server.jar");
         Files.copy(JAR, jar); // its main class does not know a server's options

@@ -3,6 +3,7 @@ package dev.handover.examples.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import dev.handover.Tier;
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
 import java.io.IOException;
@@ -11,12 +12,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The demo needs neither {@code /proc} nor JVM options that exist only on Linux. */
+@Tag(Tier.EXTENDED)
 class PortabilityIT {
     private static final String HUGE_PAGES = "-XX:+UseTransparentHugePages";
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.FreePort;
+import dev.handover.Tier;
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
 import java.io.File;
@@ -16,11 +17,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles the sources of the directory above with the dependencies of this one, and runs them against Redis. */
+@Tag(Tier.EXTENDED)
 class RedisIT {
     /** Without the tests' own classes, which configure the logging. */
     private static final String CLASS_PATH = Stream.of(

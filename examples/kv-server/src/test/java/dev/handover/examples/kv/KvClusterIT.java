@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes: what the command line promises, and the plainest failures. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag(Tier.EXTENDED)
 class KvClusterIT {
 
     @TempDir

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code --rehearse yes}, as a process beside a server that archives its group. */
 @Timeout(180)
 @Tag(Tier.SYSTEM)
+@Tag(Tier.EXTENDED)
 class KvRehearsalTest {
 
     @TempDir

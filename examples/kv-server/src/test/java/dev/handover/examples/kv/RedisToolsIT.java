@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.Repetitions;
+import dev.handover.Tier;
 import dev.handover.harness.Program;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** redis-cli and redis-benchmark of Debian's package redis-tools before three nodes. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag(Tier.EXTENDED)
 class RedisToolsIT {
     @TempDir
     private static Path directory;

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two servers that speak TLS with each other, with certificates as docs/operations/security.md has them made. */
 @Timeout(120)
 @Tag(Tier.SYSTEM)
+@Tag(Tier.EXTENDED)
 class SecuredServersTest {
     @TempDir
     Path directory;

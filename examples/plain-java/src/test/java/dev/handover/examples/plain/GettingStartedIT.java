@@ -3,6 +3,7 @@ package dev.handover.examples.plain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.ProjectFiles;
+import dev.handover.Tier;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -17,6 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the libraries are compiled once. Only the ports differ.
  */
 @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag(Tier.EXTENDED)
 class GettingStartedIT {
     private static final Pattern STEP = Pattern.compile(
             "(?:Save this as `([^`]+)`[^\\n]*:\\n\\n)?```(?:sh|xml|java|properties)\\n(.*?)```", Pattern.DOTALL);

@@ -3,6 +3,7 @@ package dev.handover.examples.plain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.ProjectFiles;
+import dev.handover.Tier;
 import dev.handover.harness.Program;
 import java.io.File;
 import java.nio.file.Files;
@@ -14,12 +15,14 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The program of docs/guides/outbox.md does what the page says. */
 @Timeout(300)
+@Tag(Tier.EXTENDED)
 class OutboxPageIT {
     private static final Pattern CODE = Pattern.compile("```java\\n(.*?public class (\\w+) .*?)```", Pattern.DOTALL);
     private static final Pattern MAIL = Pattern.compile("^mail (\\d+): (.*)", Pattern.MULTILINE);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.FreePort;
+import dev.handover.Tier;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Failure;
 import dev.handover.continuity.Proof;
@@ -25,12 +26,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the README says: the leader is killed and stopped, the others go on without a failure, and it comes back. */
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag(Tier.EXTENDED)
 class TicketsIT {
     private static final Pattern DREW = Pattern.compile("(\\w) drew ticket (\\d+); leader (\\w)");
     private static final Pattern STARTED = Pattern.compile("(\\w) is process (\\d+)");

@@ -2,15 +2,18 @@ package dev.handover.examples.sharded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Tier;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Real processes: one is killed, and a new one comes. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag(Tier.EXTENDED)
 class ShardedCounterIT {
     @Test
     void shouldShareTheLoadAndLoseNothingWhenAnInstanceIsKilledAndAnotherComes() throws Exception {

@@ -2,6 +2,7 @@ package dev.handover.examples.orders;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Tier;
 import dev.handover.harness.Network;
 import dev.handover.harness.Program;
 import java.io.IOException;
@@ -12,10 +13,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of the README as they stand, in a network namespace in which their ports are free. */
+@Tag(Tier.EXTENDED)
 class ReadmeIT {
     private static final Pattern COMMANDS = Pattern.compile("```sh\\n(.*?)```", Pattern.DOTALL);
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the {@link Tour}, which checks each of its steps, on all three stores. */
 @Timeout(600)
+@Tag(Tier.EXTENDED)
 class SpringOrdersIT {
     @Test
     void shouldPassTheTourOnPostgres(@TempDir Path directory) throws Exception {

@@ -3,6 +3,7 @@ package dev.handover.examples.teashop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.FreePort;
+import dev.handover.Tier;
 import dev.handover.harness.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,10 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of the README, with other ports and the jar that this build has made. */
+@Tag(Tier.EXTENDED)
 class TeaShopIT {
     private static final Pattern COMMANDS = Pattern.compile("```sh\\n(.*?)```", Pattern.DOTALL);
     private static final Pattern PORT = Pattern.compile("\\b[78]10[123]\\b");

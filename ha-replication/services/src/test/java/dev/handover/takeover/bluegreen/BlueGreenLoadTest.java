@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 /** Switches while many real threads make requests. */
 @Timeout(120)
 @Tag(Tier.SYSTEM)
+@Tag(Tier.EXTENDED)
 class BlueGreenLoadTest {
     private final TestService service = new TestService();
     private final TestClients clients = new TestClients(service);

@@ -1,6 +1,7 @@
 package dev.handover.replication.database;
 
 import com.mysql.cj.jdbc.MysqlDataSource;
+import dev.handover.Tier;
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
 import dev.handover.replication.database.internal.Dialect;
@@ -11,9 +12,11 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.mariadb.jdbc.MariaDbDataSource;
 
+@Tag(Tier.EXTENDED)
 class MariaDbStoreIT {
     @TempDir
     static Path directory;

@@ -36,6 +36,7 @@ import software.amazon.awssdk.services.s3.model.MultipartUpload;
 /** What killed processes leave in a real S3 server: multipart uploads that were begun and never finished. */
 @Timeout(120)
 @Tag(Tier.SYSTEM)
+@Tag(Tier.EXTENDED)
 class S3UploadsTest {
     private static final String FOLDER = "backup/";
     private static final Duration WEEK = Duration.ofDays(7);

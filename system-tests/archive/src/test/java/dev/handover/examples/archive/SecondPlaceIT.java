@@ -3,12 +3,14 @@ package dev.handover.examples.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import dev.handover.Tier;
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the second one serves after the documented commands. Then the way back.
  */
 @Timeout(600)
+@Tag(Tier.EXTENDED)
 class SecondPlaceIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;

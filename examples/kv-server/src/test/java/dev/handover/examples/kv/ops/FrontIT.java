@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.FreePort;
 import dev.handover.ProjectFiles;
+import dev.handover.Tier;
 import dev.handover.examples.kv.KvCluster;
 import dev.handover.examples.kv.KvNode;
 import dev.handover.examples.kv.RawClient;
@@ -25,6 +26,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /** HAProxy of Debian before two nodes, with the configuration that docs/operations/deploy.md shows. */
 @Timeout(180)
+@Tag(Tier.EXTENDED)
 class FrontIT {
     private static final Logger LOG = LoggerFactory.getLogger(FrontIT.class);
     private static final int WRITES = 200;

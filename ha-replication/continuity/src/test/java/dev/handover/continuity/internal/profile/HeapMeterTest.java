@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each collector of the running JDK, in a process that never asks for a collection. */
 @Tag(Tier.SYSTEM)
+@Tag(Tier.EXTENDED)
 class HeapMeterTest {
     @ParameterizedTest
     @ValueSource(strings = {"G1", "Serial", "Parallel", "Z", "Shenandoah"})
