@@ -48,7 +48,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -59,7 +59,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Each risk is provoked on nodes, and is gone when its remedy was applied. */
 @Timeout(180)
@@ -241,24 +240,28 @@ class RisksTest {
     @Test
     void shouldFindAReplicaThatFallsFurtherBehindUntilItIsFastAgain() throws Exception {
         HaNode a = nodes.startInSync("a", () -> nodes.byHand(node("a")));
-        Semaphore applied = new Semaphore(0);
+        AtomicInteger permits = new AtomicInteger();
         ReplicatedLog slow = nodes.run("b", () -> nodes.byHand(node("b")).learner(true))
                 .join(GROUP, command -> {
-                    Await.until("the command may be applied", applied::tryAcquire);
+                    Await.until("the command may be applied", () -> permits.get() > 0);
+permits.decrementAndGet();
                     return command.payload();
                 });
         try {
             slow.awaitLeader(LONG).get(60, SECONDS);
             for (int round = 0; round < 8; round++) {
                 ReplicatedLog log = a.log(GROUP).orElseThrow();
-                Await.get(CompletableFuture.allOf(IntStream.range(0, 300)
+                var writes = IntStream.range(0, 300)
                         .mapToObj(i -> log.submit(new byte[1]))
-                        .toArray(CompletableFuture[]::new)));
+                        .toList();
+for (CompletableFuture<?> write : writes) {
+Await.get(write);
+}
                 Await.value(
                         "the learner has the commands",
                         slow::status,
                         status -> status.commitIndex() >= log.status().commitIndex());
-                applied.release(10);
+                permits.addAndGet(10);
                 nodes.pass(Duration.ofMinutes(3));
                 assertThat(watch.risks("b", LAG_GROWS)).hasSizeLessThan(round < 5 ? 1 : 2);
             }
@@ -266,7 +269,7 @@ class RisksTest {
             assertThat(risk.remedy()).startsWith("make the state machine faster on node b");
             assertThat(RiskWatch.typed(risk.remedy()).out()).contains("group: orders");
         } finally {
-            applied.release(1_000_000);
+            permits.addAndGet(1_000_000);
         }
         watch.awaitNone("a", LAG_GROWS);
     }
@@ -365,12 +368,15 @@ class RisksTest {
                         .as("step %d", step)
                         .isEmpty();
             }
-            Await.get(CompletableFuture.allOf(load));
+            for (CompletableFuture<?> write : load) {
+Await.get(write);
+}
         }
     }
 
     @Test
-    void shouldRunTheCodeOfTheManual(@TempDir Path classes) throws Exception {
+    void shouldRunTheCodeOfTheManual() throws Exception {
+Path classes = Files.createTempDirectory(Path.of("target"), "manual"); // javac needs a real disk
         HaNode a = nodes.startInSync("a", () -> node("a"));
         String page = ProjectFiles.section("operations/prevention.md", "Risks");
         List<String> lines = Pattern.compile("(?s)```java\n(.*?)```")
