@@ -118,6 +118,7 @@ class CandidateProcessIT {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldWaitForTheSessionsEndWhenThatIsNotSwitchedOn() throws Exception {
         LeaderElection b = ensemble.start(LeaderElection.builder(ensemble.client(), "/jobs/billing")
                 .candidate("b")

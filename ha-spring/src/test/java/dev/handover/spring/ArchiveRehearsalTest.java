@@ -114,6 +114,7 @@ class ArchiveRehearsalTest {
     /** An application with elections and groups rehearses beside the instances that do its work. */
     @Test
     @Timeout(120)
+    @Tag(Tier.EXTENDED)
     void shouldBeNoCandidateOfAnElection() throws Exception {
         Path archive = Files.createDirectory(directory.resolve("archive"));
         try (EmbeddedZooKeeper zooKeeper = EmbeddedZooKeeper.builder()

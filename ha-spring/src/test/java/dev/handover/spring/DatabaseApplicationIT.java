@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.replication.Command;
@@ -211,6 +213,7 @@ class DatabaseApplicationIT {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldStopBeforeDevToolsShutTheDatabaseDown() {
         ConfigurableApplicationContext instance = start();
         HaNode node = instance.getBean(HaNode.class);

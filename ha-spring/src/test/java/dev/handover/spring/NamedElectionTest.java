@@ -151,6 +151,7 @@ class NamedElectionTest {
 
     @Test
     @Tag(Tier.SYSTEM)
+    @Tag(Tier.EXTENDED)
     void shouldNotBeHealthyWhileTheElectionHasNoZooKeeper() {
         withElectionPath().run(context -> {
             HealthIndicator health = context.getBean("handoverElectionHealthIndicator", HealthIndicator.class);

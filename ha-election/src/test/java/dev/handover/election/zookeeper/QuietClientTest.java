@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
 /** What ZooKeeper's client and Curator write into the log while ZooKeeper is away. */
 @Timeout(120)
 @Tag(Tier.SYSTEM)
+@Tag(Tier.EXTENDED)
 class QuietClientTest {
     private static final Logger LIBRARIES = (Logger) LoggerFactory.getLogger("org.apache");
 

@@ -8,6 +8,8 @@ import static dev.handover.election.zookeeper.Samples.configuration;
 import static dev.handover.election.zookeeper.Samples.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
@@ -132,6 +134,7 @@ class ZooKeeperProcessIT {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldWatchAnnounceAndTellReachabilityAcrossAnOutage() throws Exception {
         ZooKeeperConfigurationStore a = open(Duration.ofSeconds(15));
         ZooKeeperConfigurationStore b = open(Await.LIMIT); // one of its calls waits for the start of a JVM
@@ -203,6 +206,7 @@ class ZooKeeperProcessIT {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldCountBootsUpwardsThroughKills() throws Exception {
         GroupId group = GroupId.of("boots");
         CompletableFuture<Void> killing = CompletableFuture.completedFuture(null);

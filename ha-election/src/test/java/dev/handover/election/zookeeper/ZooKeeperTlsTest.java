@@ -185,6 +185,7 @@ class ZooKeeperTlsTest {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldSayWhatDoesNotFit() throws Exception {
         Path data = directory.resolve("plain");
         try (EmbeddedZooKeeper plain =

@@ -231,6 +231,7 @@ class PageAnswersTest {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldNotTakeALoginForSuccess() {
         says(exchange -> answer(exchange, 200, "text/html", LOGIN), "Unknown (200): the answer is not from this node");
         says(
@@ -245,6 +246,7 @@ class PageAnswersTest {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldNotTakeAProxysErrorOrALostConnectionForAnAnswer() {
         says(exchange -> answer(exchange, 502, "text/html", "<h1>Bad gateway</h1>"), "Unknown (502): ");
         says(exchange -> answer(exchange, 200, "text/html", "<h1>Sorry, we are down</h1>"), "Unknown (200): ");

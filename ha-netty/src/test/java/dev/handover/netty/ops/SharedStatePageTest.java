@@ -39,6 +39,7 @@ class SharedStatePageTest {
 
     @Test
     @Tag(Tier.SYSTEM)
+    @Tag(Tier.EXTENDED)
     void shouldShowNamesAsTextOnAPhone(@TempDir Path directory) throws Exception {
         try (TwoNodes nodes = new TwoNodes(directory);
                 Playwright playwright = Playwright.create(

@@ -83,6 +83,7 @@ class RefusedStartTest {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldStartBesideDirectoriesThatItCannotRead() throws Exception {
         for (String name : List.of("a/lost+found", "a/backup", "a/orders/lost+found", "a/_voter/lost+found")) {
             Files.setPosixFilePermissions(Files.createDirectories(directory.resolve(name)), Set.of());

@@ -128,6 +128,7 @@ class WitnessTest {
 
     @Test
     @Tag(Tier.SYSTEM)
+    @Tag(Tier.EXTENDED)
     void shouldVoteInPlaceOfAStoppedApplicationAndLeaveItsData() throws Exception {
         String voters = voters("a", "b", "c");
         ReplicatedLog a = application("a", voters);

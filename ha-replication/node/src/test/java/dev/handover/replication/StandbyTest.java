@@ -162,6 +162,7 @@ class StandbyTest {
         "b 1 h1, c 1 h1, d 1 h1, e 1 h1, b c, 0"
     })
     @Tag(Tier.SLOW)
+    @Tag(Tier.EXTENDED)
     void shouldMoveToOtherHostsAndZonesWithoutLosingAMemberOrTheTerm(
             String b, String c, String d, String e, String followers, int changes) throws Exception {
         Running a = startAt("a 1 h1", b, c);

@@ -170,6 +170,7 @@ class LimitModesTest {
     @ParameterizedTest
     @EnumSource(names = {"REPORTING", "REFUSING", "FOLLOWING"})
     @Tag(Tier.SLOW)
+    @Tag(Tier.EXTENDED)
     void shouldGrantAfterTheNamedWaitInEveryMode(Mode mode) {
         SharedLimit plain = new Instance(mode, 2).limit("l", 7, HOUR);
         for (SharedLimit limit : List.of(plain, plain.withBurst(9), plain.forKey("ann"))) {

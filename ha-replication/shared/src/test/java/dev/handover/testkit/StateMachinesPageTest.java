@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The Java code of docs/guides/state-machines.md and the examples that it links to compile, and their tests pass. */
 @Timeout(300)
+@Tag(Tier.EXTENDED)
 class StateMachinesPageTest {
     private static final Pattern CODE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
     private static final Pattern TYPE = Pattern.compile("^(?:public )?(?:final )?class (\\w+)", Pattern.MULTILINE);

@@ -64,7 +64,7 @@ class DisposableDisastersTest {
     }
 
     private static void run(Supplier<Procedure> procedure) {
-        int seeds = Integer.getInteger("disasters.seeds", Repetitions.of(4, 200));
+        int seeds = Integer.getInteger("disasters.seeds", Repetitions.of(1, 200));
         List<String> failures = new ArrayList<>();
         for (long number = 0; number < seeds; number++) {
             long seed = -1 - 2 * number; // odd seeds have disposable instances

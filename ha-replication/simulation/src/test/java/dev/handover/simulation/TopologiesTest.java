@@ -71,6 +71,7 @@ class TopologiesTest {
     @ParameterizedTest
     @MethodSource("simulated")
     @Tag(Tier.SYSTEM)
+    @Tag(Tier.EXTENDED)
     void shouldKeepThePromises(Topology topology) {
         long number = simulated().indexOf(topology) + 1;
         Store store = topology.store() == Topology.Store.VOTERS ? Store.VOTERS : Store.DATABASE;

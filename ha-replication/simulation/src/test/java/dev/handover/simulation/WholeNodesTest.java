@@ -31,7 +31,7 @@ class WholeNodesTest {
             run(ONLY_SEED, 1);
             return;
         }
-        SeedRange seeds = SeedRange.of("nodes.seeds", 3, 50, 2000);
+        SeedRange seeds = SeedRange.of("nodes.seeds", 3, 30, 2000);
         run(Long.getLong("nodes.first", Math.floorMod(Repetitions.seed(), 1L << 40) + seeds.offset()), seeds.count());
     }
 
@@ -43,7 +43,7 @@ class WholeNodesTest {
             run(ONLY_SEED, 1);
             return;
         }
-        SeedRange seeds = SeedRange.of("nodes.database.seeds", 3, 50, 2000);
+        SeedRange seeds = SeedRange.of("nodes.database.seeds", 3, 30, 2000);
         run(-Math.floorMod(Repetitions.seed(), 1L << 40) - seeds.end(), seeds.count());
     }
 

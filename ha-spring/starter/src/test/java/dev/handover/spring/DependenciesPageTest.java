@@ -42,6 +42,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** The service of docs/operations/prevention.md: what its map says would stop does stop, and nothing else. */
 @Timeout(180)
 @Tag(Tier.SYSTEM)
+@Tag(Tier.EXTENDED)
 class DependenciesPageTest {
     private static final String WITHOUT_RATINGS =
             """

@@ -83,6 +83,7 @@ class ShedLockTest {
 
     @Test
     @Tag(Tier.SYSTEM)
+    @Tag(Tier.EXTENDED)
     void shouldRunTheJobOfTheManual(@TempDir Path directory) throws Exception {
         PageSource.compile(
                 directory,

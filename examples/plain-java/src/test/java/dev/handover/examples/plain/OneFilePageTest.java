@@ -42,6 +42,7 @@ class OneFilePageTest {
 
     @Test
     @Tag(Tier.SYSTEM)
+    @Tag(Tier.EXTENDED)
     void shouldSurviveAKillOfEachInstance(@TempDir Path directory) throws Exception {
         makeJar(directory.resolve(JAR));
         try (ManualShell shell = new ManualShell(directory, "exit 0")) {

@@ -61,6 +61,7 @@ class ExplorerTest {
     @Test
     @Timeout(600)
     @Tag(Tier.SYSTEM)
+    @Tag(Tier.EXTENDED)
     void shouldTakeOnlyStatesThatBehaveAlikeForOne() {
         for (Scenario scenario : Scenario.ALL) {
             Explorer explorer = new Explorer(scenario, Integer.MAX_VALUE, 6_000, 1e6, true);

@@ -85,6 +85,7 @@ class LinearizabilityTest {
     /** The limits are 6 and 20 configurations for each operation: the search must not try all orders. */
     @Test
     @Tag(Tier.SYSTEM)
+    @Tag(Tier.EXTENDED)
     void shouldCheckALongHistoryWithUnknownOperations() {
         SplittableRandom random = new SplittableRandom(5);
         List<Operation<Input, Integer>> history = new ArrayList<>();

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Test;
  * store at any later time, also after its death; instances die in every step, and the new version comes back as another process. After everything that is stored the rules are checked, and from every
  * state the rest must find an end.
  */
+@Tag(Tier.EXTENDED)
 class SwitchCoreModelTest {
     private static final GroupId GROUP = GroupId.of("g");
     private static final List<NodeId> NODES = List.of(NodeId.of("b1"), NodeId.of("b2"), NodeId.of("g1"));

@@ -48,6 +48,7 @@ class PartitionsTest {
 
     @Test
     @Tag(Tier.SLOW)
+    @Tag(Tier.EXTENDED)
     void shouldSpreadTheLeadershipOverStandbysAndThenRest() throws Exception {
         for (String name : List.of("a", "b", "c", "d", "e", "f")) {
             instances.start(name, builder -> builder.replicas(3));

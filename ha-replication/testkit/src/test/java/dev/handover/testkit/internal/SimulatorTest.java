@@ -219,6 +219,7 @@ class SimulatorTest {
 
     @Test
     @Tag(Tier.SYSTEM)
+    @Tag(Tier.EXTENDED)
     void shouldShowAThreadThatWaitsForRealTimeInALoop() {
         start("job", () -> {
             while (true) {
@@ -249,6 +250,7 @@ class SimulatorTest {
 
     @Test
     @Tag(Tier.SYSTEM)
+    @Tag(Tier.EXTENDED)
     void shouldShowWhereAThreadWaitsOutsideOfTheSimulation() {
         CountDownLatch never = new CountDownLatch(1);
         start("job", never::await);

@@ -75,6 +75,7 @@ class S3ServerTest {
 
     /** With multipart uploads and more than 1,000 objects, which are listed in pages. */
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldDoWhatAnArchiveNeeds() throws IOException {
         try (ArchiveStore store = open("check")) {
             ArchiveStoreCheck.of(store).run();
@@ -120,6 +121,7 @@ class S3ServerTest {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
     void shouldArchiveToAServerThatCannotListUploads() throws Exception {
         if (server == null) { // only S3Proxy can be made to refuse it
             server = S3Server.start(bucket);

@@ -53,6 +53,7 @@ class TrendsTest {
 
     @Test
     @Tag(Tier.SYSTEM)
+    @Tag(Tier.EXTENDED)
     void shouldFindNoRiskInTenOrdinaryDays() {
         for (int seed = 0; seed < Math.max(1, SEEDS / 20); seed++) {
             SimulatedNode node = new SimulatedNode(seed);

@@ -48,6 +48,7 @@ class SlownessJudgeTest {
     @Test
     @Tag(Repetitions.TAG)
     @Tag(Tier.SYSTEM)
+    @Tag(Tier.EXTENDED)
     void shouldFindNoNodeSlowInADayOfOrdinaryJitter() {
         for (int seed = 1; seed <= Repetitions.of(1, 20); seed++) {
             start(seed, seed % 4 == 0 ? new String[] {"a", "b"} : new String[] {"a", "b", "c"});
