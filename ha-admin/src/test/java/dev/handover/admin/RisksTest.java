@@ -244,7 +244,7 @@ class RisksTest {
         ReplicatedLog slow = nodes.run("b", () -> nodes.byHand(node("b")).learner(true))
                 .join(GROUP, command -> {
                     Await.until("the command may be applied", () -> permits.get() > 0);
-permits.decrementAndGet();
+                    permits.decrementAndGet();
                     return command.payload();
                 });
         try {
@@ -254,9 +254,9 @@ permits.decrementAndGet();
                 var writes = IntStream.range(0, 300)
                         .mapToObj(i -> log.submit(new byte[1]))
                         .toList();
-for (CompletableFuture<?> write : writes) {
-Await.get(write);
-}
+                for (CompletableFuture<?> write : writes) {
+                    Await.get(write);
+                }
                 Await.value(
                         "the learner has the commands",
                         slow::status,
@@ -369,14 +369,14 @@ Await.get(write);
                         .isEmpty();
             }
             for (CompletableFuture<?> write : load) {
-Await.get(write);
-}
+                Await.get(write);
+            }
         }
     }
 
     @Test
     void shouldRunTheCodeOfTheManual() throws Exception {
-Path classes = Files.createTempDirectory(Path.of("target"), "manual"); // javac needs a real disk
+        Path classes = Files.createTempDirectory(Path.of("target"), "manual"); // javac needs a real disk
         HaNode a = nodes.startInSync("a", () -> node("a"));
         String page = ProjectFiles.section("operations/prevention.md", "Risks");
         List<String> lines = Pattern.compile("(?s)```java\n(.*?)```")

@@ -8,11 +8,10 @@ import static dev.handover.election.zookeeper.Samples.configuration;
 import static dev.handover.election.zookeeper.Samples.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
-import dev.handover.Tier;
 import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
+import dev.handover.Tier;
 import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.Reachability;
@@ -32,6 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
