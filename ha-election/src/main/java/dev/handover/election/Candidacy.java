@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.state.ConnectionState;
@@ -36,6 +35,7 @@ final class Candidacy implements LeadershipSource {
     private final LeadershipBid bid;
     private final LeadershipRelease release;
     private final Expectations expectations;
+    private final Beat beat;
     private boolean entering;
     private boolean creating;
 
@@ -47,11 +47,12 @@ final class Candidacy implements LeadershipSource {
         bid = new LeadershipBid(state, client, leadership);
         expectations = new Expectations(path, state.loop, settings.operationTimeout(), this::current);
         release = new LeadershipRelease(state, client, tasks, expectations);
+        beat = new Beat(state.loop, this::beatMillis, this::read);
     }
 
     void start() {
         curator.getConnectionStateListenable().addListener(connectionListener, Runnable::run);
-        state.loop.execute(this::beat);
+        state.loop.execute(beat);
         state.loop.execute(this::watchDeadline);
     }
 
@@ -121,11 +122,6 @@ final class Candidacy implements LeadershipSource {
 
     // ---- reading
 
-    private void beat() {
-        read();
-        state.loop.later(TimeUnit.MILLISECONDS.toNanos(beatMillis()), this::beat);
-    }
-
     /**
      * Returns the time between two reads. A candidate reads as often as the leader renews its lease, and the leader may
      * have another session time-out.
@@ -169,6 +165,7 @@ final class Candidacy implements LeadershipSource {
             OpenZnodes.warn(zooKeeper, state.path, state.settings.access());
         }
         state.know(seen);
+        beat.adjust(); // a new session or leader may have a shorter time-out
         bid.observe(seen);
         Records.LeaderNode leader = seen.leader();
         boolean ours = seen.isLedBy(state.instance);

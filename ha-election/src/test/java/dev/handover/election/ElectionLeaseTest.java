@@ -43,7 +43,6 @@ class ElectionLeaseTest {
     @Test
     void shouldExpireWhileOnlyReadsSucceed() throws Exception {
         CuratorFramework client = ensemble.client();
-        client.blockUntilConnected(); // the first renewal is then scheduled by the real session time-out
         Leadership.Leading leading = awaitLeading(ensemble.candidate(client, "a"));
 
         client.setACL().withACL(ZooDefs.Ids.READ_ACL_UNSAFE).forPath(ViewReader.lease(PATH));
