@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -176,10 +177,15 @@ class ColouredWorkTest {
         assertThat(result.live()).as(result.reason()).isEqualTo(colour);
     }
 
-    /** The election waits for a call of its former leader, for up to 8 s. */
+    /** The election interrupts a call of its former leader, and waits for it for up to 8 s. */
     private static void switchDuringCall(ApplicationContext green) {
         long beganNanos = System.nanoTime();
-        assertThatCode(() -> switchTo(green)).doesNotThrowAnyException();
+        CompletableFuture<Void> switched = CompletableFuture.runAsync(
+                () -> assertThatCode(() -> switchTo(green)).doesNotThrowAnyException(),
+                task -> new Thread(task).start());
+        assertThatCode(() -> Await.get(switched.thenCompose(done -> new CompletableFuture<>())))
+                .isInstanceOf(InterruptedException.class);
+        switched.join();
         if (green.getBean(LeaderElection.class).isLeader()) {
             assertThat(Duration.ofNanos(System.nanoTime() - beganNanos)).isGreaterThan(Duration.ofSeconds(8));
         }

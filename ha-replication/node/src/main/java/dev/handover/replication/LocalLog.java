@@ -9,6 +9,7 @@ import dev.handover.Registration;
 import dev.handover.ReplicaClosedException;
 import dev.handover.Role;
 import dev.handover.StaleReadException;
+import dev.handover.internal.ApplicationFutures;
 import dev.handover.internal.Environment;
 import dev.handover.internal.RefusedEpoch;
 import dev.handover.replication.internal.HostedStateMachine;
@@ -25,6 +26,7 @@ import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.replica.ReplicaCalls;
 import dev.handover.replication.internal.requests.LeasedCopy;
 import dev.handover.replication.internal.requests.Reads;
+import dev.handover.replication.internal.settings.ReplicaLimits;
 import dev.handover.replication.internal.state.SnapshotQuestion;
 import dev.handover.replication.internal.status.StatusBoard;
 import dev.handover.replication.internal.threads.Answer;
@@ -32,6 +34,7 @@ import dev.handover.replication.internal.values.Copies;
 import dev.handover.replication.protocol.LogEntry;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -450,12 +453,35 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
 
     @Override
     public CompletableFuture<TransferResult> transferTo(NodeId target) {
-        return calls.leadershipTransfers().ask(Objects.requireNonNull(target, "target"));
+        return transfer(Objects.requireNonNull(target, "target"));
     }
 
     @Override
     public CompletableFuture<TransferResult> handOver() {
-        return calls.leadershipTransfers().ask(null);
+        return transfer(null);
+    }
+
+    private CompletableFuture<TransferResult> transfer(@Nullable NodeId target) {
+        return awaitsRuns(target)
+                ? transferAfterRuns(target)
+                : calls.leadershipTransfers().ask(target);
+    }
+
+    /** With a patience, the successor waits instead. A transfer that has no successor must not cost a run. */
+    private boolean awaitsRuns(@Nullable NodeId target) {
+        if (replica.guarantees().hasState()
+                || !leadership().patience().isZero()
+                || !node.shutdown().jobs().isRunning(group(), true)) {
+            return false;
+        }
+        List<NodeId> heirs = ReplicaLimits.heirs(status());
+        return target == null ? !heirs.isEmpty() : heirs.contains(target);
+    }
+
+    private CompletableFuture<TransferResult> transferAfterRuns(@Nullable NodeId target) {
+        return ApplicationFutures.of(
+                environment, node.shutdown().jobs().afterRuns(group(), () -> calls.leadershipTransfers()
+                        .ask(target)));
     }
 
     @Override

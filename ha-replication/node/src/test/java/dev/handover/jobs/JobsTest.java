@@ -122,6 +122,82 @@ class JobsTest {
         assertThat(runs).containsOnly(sound);
     }
 
+    /** Begins a run of a minute, which needs a second to react to an interrupt. Returns the events of all attempts. */
+    private List<String> beginLongRun(int patience) {
+        start(ofSeconds(patience));
+        List<String> events = new ArrayList<>();
+        schedule(
+                "billing",
+                job -> job.cron("20 0 * * * *", ZoneOffset.UTC).catchUp(Duration.ofHours(1)),
+                node -> run -> {
+                    events.add("begins");
+                    try {
+                        cluster.sleep(ofSeconds(60));
+                        events.add("ends");
+                    } catch (InterruptedException e) {
+                        cluster.sleep(ofSeconds(1));
+                        events.add("interrupted");
+                    }
+                });
+        cluster.await("a run", () -> !events.isEmpty());
+        return events;
+    }
+
+    private String follower() {
+        return cluster.nodes().stream()
+                .filter(node -> !node.equals(last()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void pause(String node) throws InterruptedException {
+        cluster.pause(node);
+        cluster.sleep(ofSeconds(2));
+        cluster.resume(node);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldInterruptARunWithoutAPatienceWhenItsLeadershipEnds(boolean isCutOff) throws InterruptedException {
+        List<String> events = beginLongRun(0);
+        if (isCutOff) {
+            cluster.isolate(last());
+        } else {
+            pause(last());
+        }
+        cluster.sleep(ofSeconds(4));
+        assertThat(events).containsExactlyInAnyOrder("begins", "begins", "interrupted");
+    }
+
+    @Test
+    void shouldNotInterruptARunBecauseFollowersPause() throws InterruptedException {
+        List<String> events = beginLongRun(0);
+        cluster.stop(follower());
+        pause(cluster.nodes().last());
+        cluster.sleep(ofSeconds(5));
+        assertThat(events).containsExactly("begins");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10})
+    void shouldEndARunBeforeTheTargetOfATransferBegins(int patience) {
+        List<String> events = beginLongRun(patience);
+        cluster.node(last()).leadership("billing").handOver("maintenance").join();
+        cluster.await("another attempt", () -> runs.size() == 2);
+        assertThat(events).containsExactly("begins", "interrupted", "begins");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10})
+    void shouldMoveToAPreferredInstanceOnlyAfterTheRun(int patience) throws InterruptedException {
+        List<String> events = beginLongRun(patience);
+        String preferred = follower();
+        cluster.nodes().forEach(node -> cluster.node(node).favour(GroupId.of("billing"), Set.of(NodeId.of(preferred))));
+        cluster.sleep(ofSeconds(65));
+        assertThat(events).containsExactly("begins", "ends");
+        assertThat(cluster.node(preferred).leadership("billing").isLeader()).isTrue();
+    }
+
     @Test
     void shouldNotLeaveTheFavouredColour() throws InterruptedException {
         start(ofSeconds(10));

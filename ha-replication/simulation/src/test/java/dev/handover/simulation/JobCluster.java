@@ -358,7 +358,7 @@ final class JobCluster implements AutoCloseable {
 
         @Override
         public Registration listen(Consumer<? super Leadership> listener) {
-            throw new AssertionError("a listener would cost a thread for each name");
+            return () -> {}; // as if runs ignored their interrupts, which JobsTest covers
         }
     }
 }

@@ -179,6 +179,28 @@ class JobCallsTest {
         });
     }
 
+    static class Interruptible extends Mailer {
+        @LeaderOnly
+        @Scheduled(fixedDelay = 5)
+        public void send() throws Exception {
+            try {
+                runs.begin().get();
+            } catch (InterruptedException e) {
+                runs.end.complete(1);
+            }
+        }
+    }
+
+    @Test
+    void shouldInterruptARunWhenALeadershipWithoutAPatienceEnds() {
+        throne.give(1);
+        run(Interruptible.class, context -> {
+            Await.until("a run", () -> runs.begun.get() > 0);
+            throne.take();
+            assertThat(runs.end).succeedsWithin(Await.LIMIT).isEqualTo(1);
+        });
+    }
+
     @Test
     void shouldLetRunsOverlapIfThatIsAllowed() {
         throne.give(1);

@@ -17,7 +17,23 @@ public final class PreferredMoves {
 
     private record Place(BooleanSupplier underWay, long untilNanos) {}
 
-    private final List<Place> taken = new ArrayList<>(AT_MOST);
+    private final List<Place> taken;
+    private final BooleanSupplier waits;
+
+    /** Creates the limit of a node. */
+    public PreferredMoves() {
+        this(new ArrayList<>(AT_MOST), () -> false);
+    }
+
+    private PreferredMoves(List<Place> taken, BooleanSupplier waits) {
+        this.taken = taken;
+        this.waits = waits;
+    }
+
+    /** Returns the same limit for a group that gets no place while the condition holds. */
+    public PreferredMoves unless(BooleanSupplier condition) {
+        return new PreferredMoves(taken, condition);
+    }
 
     /**
      * Takes a place if one is free, and returns whether it did. The place is free again when the move has ended, or the
@@ -29,7 +45,7 @@ public final class PreferredMoves {
      */
     boolean begin(BooleanSupplier underWay, long now, long timeoutNanos) {
         taken.removeIf(place -> now - place.untilNanos >= 0 || !place.underWay.getAsBoolean());
-        if (taken.size() >= AT_MOST) {
+        if (taken.size() >= AT_MOST || waits.getAsBoolean()) {
             return false;
         }
         taken.add(new Place(underWay, now + timeoutNanos));

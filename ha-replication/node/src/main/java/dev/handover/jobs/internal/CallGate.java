@@ -34,6 +34,10 @@ final class CallGate {
         return true;
     }
 
+    void close() {
+        closed = true;
+    }
+
     void open() {
         closed = false;
     }

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -120,6 +121,21 @@ public final class JobEngine implements Registration {
         return leadership.source() instanceof GroupLeadership group
                 ? group.log().group().value()
                 : "";
+    }
+
+    boolean isRunning(String group, boolean includesFrequent) {
+        return Stream.concat(schedules.stream(), ending.stream())
+                .anyMatch(runs -> runs.isAtWork()
+                        && (includesFrequent || !runs.plan().isFrequent())
+                        && group(runs.job().leadership()).equals(group));
+    }
+
+    <T> CompletableFuture<T> afterRuns(String group, Duration notice, Supplier<CompletableFuture<T>> transfer) {
+        Resignation election;
+        synchronized (this) {
+            election = elections.get(group);
+        }
+        return election == null ? transfer.get() : election.afterRuns(notice, transfer);
     }
 
     /** Notes that the application has a job which this instance leaves to others. */

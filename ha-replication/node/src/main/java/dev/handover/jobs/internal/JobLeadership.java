@@ -10,9 +10,11 @@ import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.internal.NodeEnvironments;
+import dev.handover.replication.internal.NodeJobPorts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,7 @@ public final class JobLeadership {
     private static final long SLOW_ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final Duration FAILOVER_WAIT = Duration.ofSeconds(5);
     private static final Duration BRIEF_TERM = Duration.ofSeconds(15);
+    private static final Duration SHORTEST_DOUBT = Duration.ofSeconds(2);
     private static final Duration START_WAIT = Duration.ofSeconds(15);
     /** Outlasts the restart of a group whose disposable instances were all killed. */
     private static final Duration RESTART_WAIT = Duration.ofMinutes(1);
@@ -68,6 +71,8 @@ public final class JobLeadership {
 
     private volatile CallGate gate = new CallGate();
     private volatile boolean isDraining;
+    /** Outlasts the removal of a silent follower, during which no leader is confirmed. */
+    private volatile Duration longestDoubt = SHORTEST_DOUBT;
     // Guarded by this:
     private @Nullable Predecessor predecessor;
     /** The last leader that was seen, which may be this instance. */
@@ -109,7 +114,10 @@ public final class JobLeadership {
                     && node.isConnectedWithLeader(log.group())
                     && !log.status().role().leads();
         };
-        return new JobLeadership(name, source, node.id().value(), follows, NodeEnvironments.of(node));
+        JobLeadership view = new JobLeadership(name, source, node.id().value(), follows, NodeEnvironments.of(node));
+        view.longestDoubt = Collections.max(
+                List.of(SHORTEST_DOUBT, NodeJobPorts.of(node).failureTimeout().multipliedBy(2)));
+        return view;
     }
 
     public String name() {
@@ -118,6 +126,11 @@ public final class JobLeadership {
 
     public LeadershipSource source() {
         return source;
+    }
+
+    /** Returns the source whose listeners learn when a run must be interrupted. */
+    public LeadershipSource sourceForRuns() {
+        return patience().isZero() ? new SteadyLeadership(source, longestDoubt, environment) : source;
     }
 
     /** Returns the patience of the group; zero if there is none. */
@@ -316,6 +329,20 @@ public final class JobLeadership {
     public CompletableFuture<Boolean> whenIdle(Duration limit) {
         return within(
                 limit, awaited(Thread.currentThread()).stream().map(Call::ended).toList());
+    }
+
+    /** Returns whether this thread makes one of the calls. */
+    boolean isCalledByThisThread() {
+        synchronized (calls) {
+            return calls.stream().anyMatch(call -> call.thread == Thread.currentThread());
+        }
+    }
+
+    /** Interrupts the present calls. Completes when they have ended, or with false after this time. */
+    CompletableFuture<Boolean> interrupt(Duration limit) {
+        List<Call> left = awaited(Thread.currentThread());
+        left.forEach(call -> call.interrupt.run());
+        return within(limit, left.stream().map(Call::ended).toList());
     }
 
     /** Returns whether a stop is in progress. */

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -27,6 +28,8 @@ import org.slf4j.Logger;
 public final class NodeJobs implements JobPort.Attachment {
     private static final Logger LOG = Loggers.of(NodeJobs.class);
     private static final int MOST_THREADS = 10;
+    /** Operators and blue-green do not wait long for a transfer. */
+    private static final Duration LONGEST_NOTICE = Duration.ofSeconds(5);
 
     private final HaNode node;
     private final JobPort port;
@@ -141,6 +144,16 @@ public final class NodeJobs implements JobPort.Attachment {
                 threads);
         environment.timers().completeOnTimeout(alarm, true, nanos, TimeUnit.NANOSECONDS);
         return () -> alarm.cancel(false);
+    }
+
+    @Override
+    public boolean isRunning(GroupId group, boolean includesFrequent) {
+        return engine.isRunning(group.value(), includesFrequent);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> afterRuns(GroupId group, Supplier<CompletableFuture<T>> transfer) {
+        return engine.afterRuns(group.value(), Collections.min(List.of(port.drainTimeout(), LONGEST_NOTICE)), transfer);
     }
 
     @Override

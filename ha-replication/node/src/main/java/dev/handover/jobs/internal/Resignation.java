@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -238,11 +239,8 @@ final class Resignation {
         }
         transfers = recentTransfers() + 1;
         transferredNanos = environment.nanoTime();
-        CompletableFuture<Boolean> stored = CompletableFuture.completedFuture(true);
-        for (JobLeadership name : names) {
-            stored = stored.thenCombine(name.release(), Boolean::logicalAnd);
-        }
-        CompletableFuture<?> transfer = stored.thenComposeAsync(all -> transfer(reason, all), environment.timers());
+        CompletableFuture<?> transfer = forAllNames(JobLeadership::release)
+                .thenComposeAsync(all -> transfer(reason, all), environment.timers());
         environment
                 .timers()
                 .orTimeout(transfer, LONGEST_TRANSFER.toNanos(), TimeUnit.NANOSECONDS)
@@ -274,6 +272,31 @@ final class Resignation {
         return fleet.transfer(
                 leadership.source(),
                 Collections.max(successors, Comparator.comparingInt(other -> fleet.rank(leadership.source(), other))));
+    }
+
+    /**
+     * Makes a transfer that was requested from outside.
+     *
+     * @param notice how long runs may go on, and how long they are awaited after their interrupt
+     */
+    <T> CompletableFuture<T> afterRuns(Duration notice, Supplier<CompletableFuture<T>> transfer) {
+        if (leadership.isSuspended() || names.stream().anyMatch(JobLeadership::isCalledByThisThread)) {
+            return transfer.get(); // a stop has waited already, and a run cannot wait for itself
+        }
+        return forAllNames(name -> name.whenIdle(notice))
+                .thenRun(gate::close)
+                .thenComposeAsync(closed -> forAllNames(name -> name.interrupt(notice)), environment.timers())
+                .thenComposeAsync(ended -> forAllNames(JobLeadership::release), environment.timers())
+                .thenCompose(stored -> transfer.get())
+                .whenComplete((result, failure) -> reopen());
+    }
+
+    private CompletableFuture<Boolean> forAllNames(Function<JobLeadership, CompletableFuture<Boolean>> step) {
+        CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
+        for (JobLeadership name : names) {
+            all = all.thenCombine(step.apply(name), Boolean::logicalAnd);
+        }
+        return all;
     }
 
     private void reopen() {

@@ -80,9 +80,9 @@ final class ScheduledRuns implements DueRuns {
     private @Nullable ScheduleStore store;
 
     private @Nullable ScheduleTerm former;
-    private int running;
+    private volatile int running;
     /** The run whose work goes on without the scheduler's thread. */
-    private @Nullable Tick detached;
+    private volatile @Nullable Tick detached;
     /** Whether a run is due that the last check could not carry out. */
     private boolean isHeldUp;
 
@@ -129,8 +129,10 @@ final class ScheduledRuns implements DueRuns {
         return running > 0 && !overlaps();
     }
 
-    private boolean isAtWork() {
-        return running > 0 || (detached != null && detached.isAtWork());
+    /** Takes no lock, because the event loop asks. */
+    boolean isAtWork() {
+        Tick last = detached;
+        return running > 0 || (last != null && last.isAtWork());
     }
 
     private boolean leads() {

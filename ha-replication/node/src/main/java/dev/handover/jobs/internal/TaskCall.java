@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One run of a job in plain Java, on the thread that has created it. */
 public final class TaskCall {
-    /** Shorter runs need no listener, which has a thread. The next leader waits far longer. */
+    /** Shorter runs need no listener, which has a thread. */
     private static final long SHORT_RUN_MILLIS = 100;
 
     /** The application's code. */
@@ -36,7 +36,7 @@ public final class TaskCall {
             return;
         }
         ClassLoader before = Thread.currentThread().getContextClassLoader();
-        Registration watched = job.leadership().patience().isZero() ? () -> {} : watch(run.leading());
+        Registration watched = watch(run.leading());
         Throwable failure = null;
         try {
             Thread.currentThread().setContextClassLoader(loader);
@@ -68,7 +68,7 @@ public final class TaskCall {
     private Registration watch(Leadership.Leading leading) {
         CompletableFuture<Boolean> isLong = new CompletableFuture<>();
         CompletableFuture<Registration> listening =
-                isLong.thenApply(lasts -> job.leadership().source().listen(now -> {
+                isLong.thenApply(lasts -> job.leadership().sourceForRuns().listen(now -> {
                     if (!leading.equals(now)) {
                         interruption.interrupt();
                     }

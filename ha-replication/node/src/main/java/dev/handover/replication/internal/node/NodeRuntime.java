@@ -410,6 +410,11 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
     }
 
     @Override
+    public boolean runsJob(GroupId group) {
+        return shutdown().jobs().isRunning(group, false);
+    }
+
+    @Override
     public boolean allowsAutomaticTransfers() {
         return peers.allowsAutomaticTransfers();
     }

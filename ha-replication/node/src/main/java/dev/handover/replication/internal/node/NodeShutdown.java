@@ -53,6 +53,7 @@ public final class NodeShutdown {
         environment = node.environment();
         jobs = new JobPort(
                 node.options().timeouts().drain(),
+                node.options().timeouts().failure(),
                 node.options().attributes().getOrDefault(MemberAttributes.VERSION, ""),
                 (group, avoids) -> node.membership().avoid(group, avoids));
     }

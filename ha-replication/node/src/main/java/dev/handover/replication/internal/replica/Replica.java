@@ -122,7 +122,7 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
         label = "[" + group + " " + node.self() + "]";
         hosted = stateMachine.unwrap() instanceof HostedStateMachine own ? own : null;
         options = node.options().protocol().withLeases(guarantees.leases());
-        ReplicaProtocol protocol = newCore(node, options, self, store, guarantees);
+        ReplicaProtocol protocol = newCore(node, group, options, self, store, guarantees);
         ReplicaStatus core = protocol.status();
         CoreSteps steps = new CoreSteps(protocol, node, hosted);
         storeClient = new ConfigurationStoreClient(this, new StoreFeedback(node, this), node.configurationStore());
@@ -171,7 +171,12 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
     }
 
     private static ReplicaProtocol newCore(
-            ReplicaHost node, ProtocolOptions own, ReplicaId self, LogStore store, Guarantees guarantees) {
+            ReplicaHost node,
+            GroupId group,
+            ProtocolOptions own,
+            ReplicaId self,
+            LogStore store,
+            Guarantees guarantees) {
         NodeOptions options = node.options();
         Topology topology = options.topology();
         boolean isPatient =
@@ -183,7 +188,7 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
                 guarantees.durability(),
                 isPatient ? SpareSetting.Wish.NEVER : topology.copies().spare(),
                 topology.copies().limit(),
-                node.preferredMoves());
+                node.preferredMoves().unless(() -> !guarantees.hasState() && node.runsJob(group)));
         return new ReplicaProtocol(own, setup, self, store.recovered(), node.environment()::randomUuid);
     }
 

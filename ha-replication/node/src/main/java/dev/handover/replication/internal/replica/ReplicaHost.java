@@ -27,6 +27,9 @@ public interface ReplicaHost extends NodeContext, CheckHost {
     /** Returns the planned transfers to preferred nodes. Belongs to the event loop. */
     PreferredMoves preferredMoves();
 
+    /** Returns whether the group has a run at work for which automatic transfers wait. */
+    boolean runsJob(GroupId group);
+
     /** Returns whether the leadership may be transferred to a preferred node now. */
     boolean transfersToPreferred();
 

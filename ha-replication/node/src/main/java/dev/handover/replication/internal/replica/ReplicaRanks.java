@@ -96,7 +96,8 @@ public final class ReplicaRanks implements SlownessMonitor.Group {
 
     @Override
     public boolean isPatient() {
-        return !replica.shutdown().leaderWork().lease().patience().isZero();
+        return !replica.shutdown().leaderWork().lease().patience().isZero()
+                || (!replica.guarantees().hasState() && node.runsJob(group()));
     }
 
     @Override

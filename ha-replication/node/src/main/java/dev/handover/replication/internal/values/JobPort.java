@@ -10,10 +10,16 @@ import org.jspecify.annotations.Nullable;
 /** Connects a node with its scheduled jobs, which build on it and which it does not know. Any thread. */
 public final class JobPort {
 
-    /** The jobs' part in a stop. Each future completes within a limit of its own, and never fails. */
+    /** The jobs' part in a stop or transfer. Each wait has a limit of its own, and never fails. */
     public interface Attachment {
         /** Ends the runs of a group for good. A run that calls this first is not awaited. */
         CompletableFuture<?> stop(GroupId group);
+
+        /** Returns whether a scheduled run of the group is at work. Takes no lock. */
+        boolean isRunning(GroupId group, boolean includesFrequent);
+
+        /** Ends the present runs of an election, and begins no other one until the transfer has ended. */
+        <T> CompletableFuture<T> afterRuns(GroupId group, Supplier<CompletableFuture<T>> transfer);
 
         /** Called when the node begins to close in order. */
         CompletableFuture<?> leave();
@@ -22,13 +28,16 @@ public final class JobPort {
     }
 
     private final Duration drainTimeout;
+    private final Duration failureTimeout;
     private final String version;
     private final BiConsumer<GroupId, Boolean> avoidance;
     private volatile @Nullable Attachment attached;
     private volatile boolean closed;
 
-    public JobPort(Duration drainTimeout, String version, BiConsumer<GroupId, Boolean> avoidance) {
+    public JobPort(
+            Duration drainTimeout, Duration failureTimeout, String version, BiConsumer<GroupId, Boolean> avoidance) {
         this.drainTimeout = drainTimeout;
+        this.failureTimeout = failureTimeout;
         this.version = version;
         this.avoidance = avoidance;
     }
@@ -45,6 +54,10 @@ public final class JobPort {
         return drainTimeout;
     }
 
+    public Duration failureTimeout() {
+        return failureTimeout;
+    }
+
     /** Returns the version of the application; empty if the node announces none. */
     public String version() {
         return version;
@@ -57,6 +70,16 @@ public final class JobPort {
 
     public boolean isClosed() {
         return closed;
+    }
+
+    public boolean isRunning(GroupId group, boolean includesFrequent) {
+        Attachment jobs = attached;
+        return jobs != null && jobs.isRunning(group, includesFrequent);
+    }
+
+    public <T> CompletableFuture<T> afterRuns(GroupId group, Supplier<CompletableFuture<T>> transfer) {
+        Attachment jobs = attached;
+        return jobs == null ? transfer.get() : jobs.afterRuns(group, transfer);
     }
 
     public CompletableFuture<?> stop(GroupId group) {

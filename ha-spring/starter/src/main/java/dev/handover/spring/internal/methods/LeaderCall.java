@@ -33,7 +33,6 @@ final class LeaderCall {
     private static final boolean TRANSACTIONS = ClassUtils.isPresent(
             "org.springframework.transaction.TransactionExecutionListener", LeaderCall.class.getClassLoader());
     private static final ThreadLocal<@Nullable LeaderCall> CURRENT = new ThreadLocal<>();
-    private static final Registration NOTHING = () -> {};
     private static final Duration ASK_AGAIN = Duration.ofMillis(100);
     private static final ThreadLocal<Leadership.@Nullable Leading> SCOPE = new ThreadLocal<>();
 
@@ -232,15 +231,14 @@ final class LeaderCall {
         }
     }
 
-    /** Calls the method. The end of a leadership with a patience interrupts it; others are too often unsure. */
+    /** Calls the method. The end of its leadership interrupts it. */
     @Nullable
     Object proceedInterruptibly(Leadership.Leading leading) throws Throwable {
         if (TRANSACTIONS) {
             InterruptedTransactions.protect(this); // that of the caller
         }
-        Registration watched = leadership.jobs().patience().isZero()
-                ? NOTHING
-                : leadership.terms().watchIfLong(leadership.source(), leading, interruption::interrupt);
+        Registration watched =
+                leadership.terms().watchIfLong(leadership.jobs().sourceForRuns(), leading, interruption::interrupt);
         CURRENT.set(this);
         try {
             return proceed(new Leadership.Leading(leading.epoch(), () -> isValid(leading)));

@@ -57,7 +57,7 @@ final class LeadershipTerms implements AutoCloseable {
 
     /**
      * Does the same as {@link #watch} for work that lasts, and listens only meanwhile. A listener has a thread, which
-     * short runs and idle jobs should not need. The next leader waits far longer, because there is a patience.
+     * short runs and idle jobs should not need.
      */
     Registration watchIfLong(LeadershipSource source, Leadership.Leading leading, Runnable ended) {
         CompletableFuture<Boolean> isLong = new CompletableFuture<>();
