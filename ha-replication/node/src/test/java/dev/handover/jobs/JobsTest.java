@@ -304,7 +304,7 @@ class JobsTest {
         assertThatThrownBy(() -> job.execute(run -> {})).hasMessageContaining("has no schedule");
         assertThatThrownBy(() -> job.cron("0 2 * * *", ZoneOffset.UTC)).hasMessageContaining("such as '0 0 2 * * *'");
         assertThatThrownBy(() -> job.cron("0 0 2 30 2 *", ZoneOffset.UTC)).hasMessageContaining("no date matches");
-        assertThatThrownBy(() -> job.cron("0 0 2 31W * *", ZoneOffset.UTC)).hasMessageContaining("LW is the last");
+        assertThatThrownBy(() -> job.cron("0 0 2 31W 2 *", ZoneOffset.UTC)).hasMessageContaining("no date matches");
         assertThatThrownBy(() -> job.timeLimit(Duration.ZERO)).hasMessageContaining("timeLimit of job billing");
         job.fixedDelay(ofSeconds(1)).execute(run -> {});
         assertThatThrownBy(() -> job.fixedRate(ofSeconds(1))).hasMessageContaining("has a schedule already");

@@ -5,6 +5,7 @@ import com.cronutils.model.definition.CronDefinitionBuilder;
 import com.cronutils.model.time.ExecutionTime;
 import com.cronutils.parser.CronParser;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
@@ -14,6 +15,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Parses the cron expressions of jobs in plain Java, which have Spring's six fields. */
@@ -23,6 +26,19 @@ public final class CronExpressions {
 
     /** Ends the search for a time that summer time always skips. */
     private static final int MOST_CHANGES = 100;
+    /** The library refuses greater steps than these, by field. */
+    private static final List<Integer> LONGEST_STEPS = List.of(59, 59, 23, 31, 12, 7);
+
+    private static final Pattern STEP = Pattern.compile("(\\*|\\w+)(?:-\\w+)?/(\\d+)");
+    private static final Pattern LATE_WEEKDAY = Pattern.compile("(?i)(?<= )(2[89]|3[01])W");
+    /** Dates and weekdays repeat after this time. */
+    private static final int CYCLE_YEARS = 28;
+
+    /** The matches of an expression, at a fixed offset. */
+    private interface Times {
+        @Nullable
+        ZonedDateTime after(ZonedDateTime time);
+    }
 
     private CronExpressions() {}
 
@@ -30,8 +46,8 @@ public final class CronExpressions {
     public static CronSchedule parse(String expression, ZoneId zone) {
         String text = expression.strip().replaceAll("\\s+", " ");
         try {
-            List<ExecutionTime> times = alternatives(asSpringReadsIt(text)).stream()
-                    .map(one -> ExecutionTime.forCron(PARSER.parse(one)))
+            List<Times> times = alternatives(asSpringReadsIt(text)).stream()
+                    .map(CronExpressions::times)
                     .toList();
             CronSchedule schedule = new CronSchedule(
                     text,
@@ -55,12 +71,55 @@ public final class CronExpressions {
 
     /** The library counts steps of weekdays from Sunday, and finds no day for two question marks. */
     private static String asSpringReadsIt(String expression) {
-        if (expression.matches("(?i).*(2[89]|3[01])W.*")) { // the library fails in months that end before that weekday
-            throw new IllegalArgumentException("W needs a day up to 27; LW is the last weekday");
+        String[] fields = expression.split(" ", -1);
+        if (fields.length != LONGEST_STEPS.size()) {
+            return expression;
         }
-        int weekdays = expression.lastIndexOf(' ') + 1;
-        return expression.substring(0, weekdays)
-                + expression.substring(weekdays).replace("*/", "1/").replace('?', '*');
+        fields[5] = fields[5].replace("*/", "1/").replace('?', '*');
+        for (int i = 0; i < fields.length; i++) {
+            int longest = LONGEST_STEPS.get(i);
+            String least = i < 3 ? "0" : "1";
+            fields[i] = STEP.matcher(fields[i])
+                    .replaceAll(step -> Integer.parseInt(step.group(2)) > longest
+                            ? step.group(1).replace("*", least)
+                            : step.group());
+        }
+        return String.join(" ", fields);
+    }
+
+    /** Finds the weekdays near the end of a month itself, because the library fails in months that end before them. */
+    private static Times times(String expression) {
+        Matcher late = LATE_WEEKDAY.matcher(expression);
+        if (!late.find() || !expression.split(" ", -1)[3].equals(late.group())) {
+            ExecutionTime times = ExecutionTime.forCron(PARSER.parse(expression));
+            return after -> times.nextExecution(after).orElse(null);
+        }
+        int day = Integer.parseInt(late.group(1));
+        Times anyDay = times(late.replaceFirst("*"));
+        return after -> {
+            ZonedDateTime next = anyDay.after(after);
+            while (next != null && !isNearestWeekday(next.toLocalDate(), day)) {
+                int days = Math.max(1, day - 1 - next.getDayOfMonth());
+                next = next.getYear() > after.getYear() + CYCLE_YEARS
+                        ? null
+                        : anyDay.after(
+                                next.truncatedTo(ChronoUnit.DAYS).plusDays(days).minusSeconds(1));
+            }
+            return next;
+        };
+    }
+
+    /** As in Spring, a month has none if it lacks that day, or ends with it on a Sunday. */
+    private static boolean isNearestWeekday(LocalDate date, int day) {
+        if (day > date.lengthOfMonth()) {
+            return false;
+        }
+        return date.getDayOfMonth()
+                == switch (date.withDayOfMonth(day).getDayOfWeek()) {
+                    case SATURDAY -> day - 1;
+                    case SUNDAY -> day + 1;
+                    default -> day;
+                };
     }
 
     /** Returns an expression for each listed day, because the library ignores L, W and # in a list such as 15,L. */
@@ -79,12 +138,11 @@ public final class CronExpressions {
     }
 
     /** Asks the library only about fixed offsets, and steps over the changes of the clocks itself. */
-    private static @Nullable ZonedDateTime next(ExecutionTime times, ZonedDateTime after) {
+    private static @Nullable ZonedDateTime next(Times times, ZonedDateTime after) {
         ZoneRules rules = after.getZone().getRules();
         Instant first = after.toInstant().truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
         for (int changes = 0; changes < MOST_CHANGES; changes++) {
-            ZonedDateTime next = times.nextExecution(first.minusSeconds(1).atZone(rules.getOffset(first)))
-                    .orElse(null);
+            ZonedDateTime next = times.after(first.minusSeconds(1).atZone(rules.getOffset(first)));
             ZoneOffsetTransition change = rules.nextTransition(first);
             if (next == null || change == null || next.toInstant().isBefore(change.getInstant())) {
                 return next;

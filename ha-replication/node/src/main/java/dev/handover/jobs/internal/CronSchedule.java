@@ -12,16 +12,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Calculates when the runs of a job are due. A job at fixed hours is due once on each of its days. If the start of
  * daylight-saving time skips its hour, the job is due right after the change. If the end of daylight-saving time
- * repeats its hour, the job is due the first time. A job with a wildcard in its hours or minutes follows the clock.
+ * repeats its hour, the job is due the first time. A job with more than three times of day follows the clock.
  */
 public final class CronSchedule implements Schedule {
-    private static final int MINUTES = 1;
-    private static final int HOURS = 2;
+    private static final int MOST_FIXED_TIMES = 3;
 
     private final String text;
     private final Function<ZonedDateTime, @Nullable ZonedDateTime> cron;
     private final ZoneId zone;
-    private final boolean isHourly;
+    private final boolean followsClock;
     private final boolean isFrequent;
 
     /**
@@ -32,13 +31,22 @@ public final class CronSchedule implements Schedule {
         this.cron = cron;
         this.zone = zone;
         text = expression + " " + zone;
-        String[] fields = expression.strip().split("\\s+", -1);
-        isHourly = fields.length > HOURS && (fields[HOURS].startsWith("*") || fields[MINUTES].startsWith("*"));
+        followsClock = hasManyTimesOfDay(cron);
         Instant first = next(Instant.EPOCH); // the same on all instances
         Instant second = first == null ? null : next(first);
         Instant third = second == null ? null : next(second);
         isFrequent =
                 first != null && third != null && third.isBefore(first.plus(SHORTEST_RECORDED_PERIOD.multipliedBy(2)));
+    }
+
+    /** Counts the minutes that have a match on the first such day, however the expression is written. */
+    private static boolean hasManyTimesOfDay(Function<ZonedDateTime, @Nullable ZonedDateTime> cron) {
+        ZonedDateTime first = cron.apply(Instant.EPOCH.minusSeconds(1).atZone(ZoneOffset.UTC));
+        ZonedDateTime later = first;
+        for (int i = 0; i < MOST_FIXED_TIMES && later != null; i++) {
+            later = cron.apply(later.withSecond(59));
+        }
+        return first != null && later != null && later.toLocalDate().equals(first.toLocalDate());
     }
 
     @Override
@@ -70,7 +78,7 @@ public final class CronSchedule implements Schedule {
 
     @Override
     public @Nullable Instant next(Instant after) {
-        if (isHourly) {
+        if (followsClock) {
             ZonedDateTime next = cron.apply(after.atZone(zone));
             return next == null ? null : next.toInstant();
         }

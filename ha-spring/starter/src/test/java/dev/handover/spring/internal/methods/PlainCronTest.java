@@ -5,24 +5,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.jobs.internal.CronExpressions;
 import dev.handover.jobs.internal.CronSchedule;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.scheduling.support.CronExpression;
 
 /** A cron expression means the same in plain Java as in Spring, although another library reads it. */
 class PlainCronTest {
     private static final List<String> FIELDS = List.of(
-            "0 * */7 5,50 10-20 3/20 10-40/15",
-            "0 * */15 30 5-10 1,2,40-42",
-            "* 2 0 */5 9-17 1,23 8-18/4",
-            "* * * ? 1 31 L L-2 1-7 */10 15W 1W LW 1,15 27W 29 1,L",
-            "* * * */3 JAN 3,10 jun-AUG",
+            "0 * */7 5,50 10-20 3/20 10-40/15 */60",
+            "0 * */15 30 5-10 1,2,40-42 */60 5/90 0-59/60",
+            "* 2 0 */5 9-17 1,23 8-18/4 */24 0/1 0-23",
+            "* * * ? 1 31 L L-2 1-7 */10 15W 1W LW 1,15 27W 29 1,L 28W 30W 31W */31 */40",
+            "* * * */3 JAN 3,10 jun-AUG */12 2/13",
             "* * * ? MON-FRI 0 7 SUN SAT,SUN 5L MON#2 */2 0-3 5-7 SUN-TUE FRI-SUN 1/3 SUNL SUN#1 7#2 FRI#5 0/2 1-5/2"
-                    + " MON#1,5L");
+                    + " MON#1,5L */7 */8");
 
     @Test
     void shouldBeDueWhenSpringIs() {
@@ -36,6 +41,9 @@ class PlainCronTest {
                             .map(field -> field.split(" ", -1))
                             .map(all -> all[random.nextInt(all.length)])
                             .collect(Collectors.joining(" "));
+            if (expression.matches(".*W .*FRI#5")) {
+                continue; // Spring then takes the last day of a short month for the day before the next one
+            }
             String zone = List.of("UTC", "Europe/Berlin", "Asia/Kolkata").get(random.nextInt(3));
             CronSchedule spring = CatchUpRule.cron(expression, zone);
             CronSchedule plain;
@@ -58,5 +66,30 @@ class PlainCronTest {
         }
 
         assertThat(differences).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "@hourly",
+                "0 0 0/1 * * *",
+                "0 0 0-23 * * *",
+                "0 */60 * * * *",
+                "0 0/15 2 * * *",
+                "0 0 1-6 * * *",
+                "0 0 9 31W * *"
+            })
+    void shouldFollowTheClockAsSpringDoesHoweverItIsWritten(String expression) {
+        ZoneId zone = ZoneId.of("Europe/Berlin");
+        CronExpression spring = CronExpression.parse(expression);
+        CronSchedule plain = CronExpressions.parse(expression, zone);
+        for (String day : List.of("2027-03-28", "2027-10-31")) {
+            ZonedDateTime time = LocalDate.parse(day).atStartOfDay(zone);
+            for (int i = 0; i < 12; i++) {
+                Instant after = time.toInstant();
+                time = spring.next(time);
+                assertThat(plain.next(after)).isEqualTo(time.toInstant());
+            }
+        }
     }
 }
