@@ -14,6 +14,7 @@ import dev.handover.jobs.internal.RunResult;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.NodeColours;
+import dev.handover.replication.internal.values.ColourClaims;
 import dev.handover.testkit.InMemoryCluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -226,6 +227,18 @@ class JobsTest {
                     .extracting(JobStatus::overdue)
                     .containsExactly(Duration.ZERO);
         }
+    }
+
+    @Test
+    void shouldNotRunATickFromLongBeforeItsColourWasLive() throws InterruptedException {
+        cluster = InMemoryCluster.simulate(1, 1, () -> command -> new byte[0]);
+        ColourClaims.Claim colour =
+                NodeColours.of(cluster.node(cluster.leader())).add("shop", List.of(), true);
+        schedule("export", job -> job.cron("10 0,3 * * * *", ZoneOffset.UTC), node -> run -> {});
+        cluster.sleep(ofSeconds(170));
+        colour.publish(null, "");
+        cluster.sleep(ofSeconds(40));
+        assertThat(runs).hasSize(1);
     }
 
     @Test

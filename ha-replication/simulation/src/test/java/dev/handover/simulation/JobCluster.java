@@ -189,6 +189,7 @@ final class JobCluster implements AutoCloseable {
         private final String ownVersion = version;
         private final Map<Method, JobEngine.Scheduled> schedules = new LinkedHashMap<>();
         private final Candidacy candidacy;
+        private final RecordStore store;
 
         private Member(String name, boolean hasScheduler, Duration clockError) {
             this.name = name;
@@ -197,23 +198,25 @@ final class JobCluster implements AutoCloseable {
             process.failForAssertionsInCallbacks();
             candidacy = Candidacy.of(hasScheduler, false);
             leadership = new JobLeadership("jobs", this, name, () -> leader != null && leader != this, process);
-            RecordStore store = connect();
+            store = connect();
             engine = JobEngine.start(process, this, store);
             engine.add(leadership);
             for (Method method : methods) {
                 Job job = new Job(method.name(), leadership, true, method.timeLimit());
                 jobs.put(method, job);
                 if (hasScheduler) {
-                    JobPlan plan =
-                            new JobPlan(method.name(), method.declaration(), method.schedule(), method.catchUp());
-                    Consumer<Tick> work =
-                            tick -> new TaskCall(job, tick).make((same, leading) -> method.run(this, tick), null);
-                    schedules.put(
-                            method,
-                            engine.schedule(
-                                    job, plan, new JobRunner(work, this::after, store, process.nanoTime(), () -> {})));
+                    schedule(method);
                 }
             }
+        }
+
+        void schedule(Method method) {
+            Job job = jobs.get(method);
+            JobPlan plan = new JobPlan(method.name(), method.declaration(), method.schedule(), method.catchUp());
+            Consumer<Tick> work = tick -> new TaskCall(job, tick).make((same, leading) -> method.run(this, tick), null);
+            schedules.put(
+                    method,
+                    engine.schedule(job, plan, new JobRunner(work, this::after, store, process.nanoTime(), () -> {})));
         }
 
         boolean schedules(Method method) {

@@ -21,17 +21,17 @@ final class JobMutations {
                     "lengthNanos / 5 * 4",
                     "lengthNanos * 2"),
             ofRuns("call-does-not-wait", "JobLeadership", "&& mayWait()", "&& false"),
-            ofRuns("tick-does-not-wait", "ScheduleTerm", ".minus(LONGEST_WAIT)", ""),
+            ofRuns("tick-does-not-wait", "ScheduleTerm", "due.minusNanos(1), OVERTAKEN", "due, OVERTAKEN"),
             ofRuns(
                     "period-begins-again",
                     "ScheduleTerm",
-                    "continueInterval(interval, record,",
-                    "continueInterval(interval, null,"),
+                    "Collections.min(List.of(position, latest))",
+                    "interval.origin(start)"),
             ofRuns(
                     "tick-is-repeated",
                     "ScheduleTerm",
-                    "advance(record.progress().position());",
-                    "advance(now().minusSeconds(30));"),
+                    "advance(position);",
+                    "advance(schedule instanceof Interval ? position : now().minusSeconds(30));"),
             ofRuns("frequent-tick-is-repeated", "ScheduleTerm", "record.leader().aheadMillis() +", ""),
             ofRuns("lost-run-has-no-pause", "AtLeastOnce", "progress.attempt() <= 1", "true"),
             ofRuns(

@@ -169,31 +169,31 @@ class ScheduledRunsTest {
     }
 
     @Test
-    void shouldGiveUpAndShowATickThatFindsNoLeader() {
+    void shouldShowATickAsOverdueUntilItFindsALeader() {
         JobCluster.Member second = startTwo(ZERO);
         at(3590);
         cluster.lead(null);
         at(3900);
-        assertThat(status(second).missed()).isEqualTo(1);
+        assertThat(status(second).missed()).isZero();
         assertThat(status(second).overdue().toSeconds()).isEqualTo(300);
 
         cluster.lead(second);
         at(7300);
 
-        assertThat(runs).containsExactly("i2 7200");
+        assertThat(runs).containsExactly("i2 3900", "i2 7200");
         assertThat(status(second).overdue()).isZero();
     }
 
     @Test
-    void shouldGiveUpATickThatTheStoreDoesNotRecordInTime() {
+    void shouldGiveUpATickThatTheStoreDoesNotRecordBeforeTheNext() {
         startTwo(ZERO);
         at(3590);
         cluster.storeAnswers = false;
-        at(3900);
+        at(7210);
         cluster.storeAnswers = true;
         at(7300);
 
-        assertThat(runs).containsExactly("i1 7200");
+        assertThat(ticks).containsExactly(Simulator.BEGINNING.plusSeconds(7200));
         assertThat(status(cluster.leader()).missed()).isEqualTo(1);
     }
 

@@ -57,7 +57,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  * and {@code void} methods that one of these containers reaches indirectly throw on other instances.
  *
  * <p><b>Schedules</b> belong to the cluster. A new leader continues the period, repeats no tick, and begins the latest
- * tick of the last two minutes if no other leader has. {@link CatchUp} makes up for older ticks and for failed runs.
+ * tick if no other leader has. {@link CatchUp} makes up for failed runs, and for ticks at which no instance ran.
  * An election moves to another instance if a job fails three times in a row, or a due run gets no thread.
  *
  * <p>The application does not start if the annotation would have no effect. This is the case if nothing can elect a

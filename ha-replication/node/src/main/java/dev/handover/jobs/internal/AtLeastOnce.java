@@ -77,10 +77,9 @@ record AtLeastOnce(Job job, JobPlan plan, Duration window) implements RunPolicy 
     }
 
     private Progress withoutLateRun(Progress progress, boolean isPaused, Instant now) {
-        if (!progress.schedule().equals(plan.schedule().toString())) {
-            return progress.rescheduled(plan.schedule(), now);
-        }
-        Instant due = plan.isFixedDelay() ? null : plan.schedule().latest(progress.position(), now);
+        Instant due = plan.isFixedDelay() || !progress.isOf(plan.schedule())
+                ? null
+                : plan.schedule().latest(progress.position(), now);
         if (due == null || !isLate(due, now)) {
             return progress;
         }

@@ -2,7 +2,7 @@ package dev.handover.jobs.internal;
 
 import java.time.Instant;
 
-/** Repeats nothing. A cron tick that cannot begin in time is left out. */
+/** Repeats nothing. Cron ticks during a run or a pause are left out. */
 record AtMostOnce(Job job, JobPlan plan) implements RunPolicy {
     @Override
     public Progress lost(Progress progress, ScheduleRecord record, Instant now) {
@@ -21,7 +21,7 @@ record AtMostOnce(Job job, JobPlan plan) implements RunPolicy {
 
     @Override
     public Progress settled(Progress progress, boolean isPaused, Instant now) {
-        return isPaused && plan.schedule() instanceof CronSchedule cron
+        return isPaused && progress.retry() == null && plan.schedule() instanceof CronSchedule cron
                 ? progress.advanced(cron.latest(progress.position(), now))
                 : progress;
     }

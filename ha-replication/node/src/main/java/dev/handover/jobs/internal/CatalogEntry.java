@@ -35,6 +35,10 @@ record CatalogEntry(
             version = RecordText.firstLine(version);
         }
 
+        Description in(String otherVersion) {
+            return new Description(leadership, name, group, schedule, otherVersion, records);
+        }
+
         String id() {
             return JobStatus.id(leadership, name);
         }

@@ -7,12 +7,16 @@ import dev.handover.coordination.VersionedRecord;
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -20,12 +24,17 @@ import org.slf4j.Logger;
 final class CatalogStore {
     private static final Logger LOG = Loggers.of(CatalogStore.class);
     private static final int MOST_CONFLICTS = 20;
+    private static final Duration MEMORY = Duration.ofHours(1);
 
     private final RecordStore records;
     private final Environment environment;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable JobCatalog known;
-    private int version; // guarded by this
+
+    // Guarded by this:
+    private int version;
+    /** When each instance was last known to be in the catalog. */
+    private final Map<String, Long> listedNanos = new HashMap<>();
 
     CatalogStore(RecordStore records, Environment environment) {
         this.records = records;
@@ -54,12 +63,23 @@ final class CatalogStore {
         return Objects.requireNonNullElse(known, JobCatalog.EMPTY);
     }
 
+    /** Returns whether that instance is in the catalog, or has recently left it. */
+    synchronized boolean wasListed(String instance) {
+        return listedNanos.containsKey(instance);
+    }
+
     /** @param isLatest true for the watch, which also reports the lower version of a restored store */
     private void take(JobCatalog catalog, int itsVersion, boolean isLatest) {
         synchronized (this) {
             if (!isLatest && known != null && itsVersion <= version) {
                 return;
             }
+            long now = environment.nanoTime();
+            listedNanos.values().removeIf(nanos -> now - nanos > MEMORY.toNanos());
+            Stream.of(catalog(), catalog)
+                    .flatMap(one -> one.entries().values().stream())
+                    .flatMap(entry -> entry.holders().keySet().stream())
+                    .forEach(instance -> listedNanos.put(instance, now));
             known = catalog;
             version = itsVersion;
         }

@@ -4,6 +4,8 @@ import com.cronutils.model.CronType;
 import com.cronutils.model.definition.CronDefinitionBuilder;
 import com.cronutils.model.time.ExecutionTime;
 import com.cronutils.parser.CronParser;
+import dev.handover.logging.Loggers;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
@@ -18,9 +20,11 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** Parses the cron expressions of jobs in plain Java, which have Spring's six fields. */
 public final class CronExpressions {
+    private static final Logger LOG = Loggers.of(CronExpressions.class);
     private static final CronParser PARSER =
             new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.SPRING53));
 
@@ -66,6 +70,17 @@ public final class CronExpressions {
                     "cron expression '" + expression + "' cannot be used (" + e.getMessage()
                             + "); write second, minute, hour, day, month and weekday, such as '0 0 2 * * *'",
                     e);
+        }
+    }
+
+    /** Returns the schedule that has this text in a record; null for an interval, or if it cannot be read. */
+    static @Nullable CronSchedule ofRecord(String text) {
+        int gap = text.lastIndexOf(' ');
+        try {
+            return gap < 0 ? null : parse(text.substring(0, gap), ZoneId.of(text.substring(gap + 1)));
+        } catch (IllegalArgumentException | DateTimeException e) {
+            LOG.warn("A run that was due by the former schedule '{}' cannot be found: {}", text, e.getMessage());
+            return null;
         }
     }
 

@@ -1,16 +1,31 @@
 package dev.handover.jobs.internal;
 
 import dev.handover.internal.Environment;
+import dev.handover.logging.Loggers;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * A schedule on an instance that does not lead. It counts the ticks that pass, reports those that find no leader, and
  * reads the leader's record for the operators. {@link ScheduledRuns} calls it under its lock.
  */
 final class FollowedSchedule {
+    private static final Logger LOG = Loggers.of(FollowedSchedule.class);
+    /** A job that has no leader for longer is not in a failover or a switch. */
+    private static final Duration LONGEST_VACANCY = Duration.ofMinutes(2);
+
+    /**
+     * What an instance knows of the time before its term.
+     *
+     * @param uptime for how long it has had the schedule
+     * @param downUntil up to when no instance is known that could have run the job; null if there was one
+     */
+    record Presence(Duration uptime, @Nullable Instant downUntil) {}
 
     private final Job job;
     private final Schedule schedule;
@@ -23,8 +38,12 @@ final class FollowedSchedule {
     private Instant passed;
     /** The first tick that has found no leader; null while there is one. */
     private @Nullable Instant unled;
-    /** The first of those that has not been given up. */
-    private @Nullable Instant waiting;
+
+    private boolean hasWarned;
+    /** Since when only a colour that is not live has the job; null while that is not so. */
+    private @Nullable Instant idleSince;
+    /** The last time at which that had lasted; null if a leader has had the job since. */
+    private @Nullable Instant idleUntil;
 
     /** @param view null if there is no store */
     FollowedSchedule(
@@ -44,7 +63,9 @@ final class FollowedSchedule {
     void reset() {
         passed = environment.now();
         unled = null;
-        waiting = null;
+        hasWarned = false;
+        idleSince = null;
+        idleUntil = null;
         if (view != null) {
             view.forget();
         }
@@ -56,11 +77,12 @@ final class FollowedSchedule {
         if (tick != null) {
             passed = tick;
         }
+        noteIdleness(now);
         if (isUnled() && !controls.isPaused() && !job.leadership().isHeldBack()) {
             awaitLeader(tick, now);
         } else {
             unled = null;
-            waiting = null;
+            hasWarned = false;
             if (tick != null) {
                 skipped.run();
             }
@@ -68,6 +90,28 @@ final class FollowedSchedule {
         if (view != null && !job.leadership().isSuspended()) {
             view.update(controls.news(), ofLeader() != null);
         }
+    }
+
+    private void noteIdleness(Instant now) {
+        boolean isUnled = isUnled();
+        idleSince = isUnled && job.leadership().isHeldBack() ? Objects.requireNonNullElse(idleSince, now) : null;
+        if (idleSince != null && now.isAfter(idleSince.plus(LONGEST_VACANCY))) {
+            idleUntil = now.minus(LONGEST_VACANCY);
+        } else if (!isUnled) {
+            idleUntil = null;
+        }
+    }
+
+    Presence presence(Duration uptime) {
+        boolean isFirst = idleUntil == null && job.leadership().predecessor() == null;
+        return new Presence(
+                uptime,
+                isFirst
+                        ? environment
+                                .now()
+                                .minus(Collections.max(
+                                        List.of(uptime, job.leadership().age())))
+                        : idleUntil);
     }
 
     /** Returns whether there is no leader, or one that lacks the job. */
@@ -79,12 +123,14 @@ final class FollowedSchedule {
 
     private void awaitLeader(@Nullable Instant tick, Instant now) {
         unled = unled == null ? tick : unled;
-        waiting = waiting == null ? tick : waiting;
-        if (waiting != null && plan.catchUp() == null && !now.isBefore(waiting.plus(ScheduleTerm.LONGEST_WAIT))) {
-            job.giveUp("the run of " + waiting + " has found no leader with this job within "
-                    + ScheduleTerm.LONGEST_WAIT + " ("
-                    + job.leadership().source().current() + "). The warnings of the election name the remedy");
-            waiting = null;
+        if (unled != null && !hasWarned && !now.isBefore(unled.plus(LONGEST_VACANCY))) {
+            hasWarned = true;
+            LOG.warn(
+                    "{}: the run of {} waits for a leader with this job ({}). The warnings of the election"
+                            + " name the remedy",
+                    job.id(),
+                    unled,
+                    job.leadership().source().current());
         }
     }
 
@@ -105,10 +151,10 @@ final class FollowedSchedule {
     /** A run that has become due since the reading is presumed to have begun, if there is a leader. */
     private @Nullable Instant recordedDue() {
         RecordView.Seen seen = ofLeader();
-        if (seen == null
-                || plan.isFrequent()
-                || !seen.record().progress().schedule().equals(schedule.toString())) {
+        if (seen == null || plan.isFrequent()) {
             return null;
+        } else if (!seen.record().progress().isOf(schedule)) {
+            return seen.record().next();
         }
         Instant due = seen.record().next() != null
                 ? seen.record().next()

@@ -22,7 +22,7 @@ final class ForeignJob {
         this.environment = environment;
         names = entry.job().records();
         views = names.stream()
-                .map(name -> new RecordView(records, name, environment, history -> {}))
+                .map(name -> new RecordView(records, List.of(name), environment, history -> {}))
                 .toList();
     }
 

@@ -157,7 +157,9 @@ public final class JobBoard {
                 job.id(),
                 job.leadership().name(),
                 job.name(),
-                describe(own),
+                status.leads() || entry == null || entry.job().schedule().isEmpty()
+                        ? describe(own)
+                        : entry.job().schedule(),
                 job.leadership().leader(),
                 status.leads(),
                 status.runs() || own.stream().anyMatch(ScheduledRuns::runsElsewhere),

@@ -10,12 +10,20 @@ final class JobControls {
     private final String id;
     private final Environment environment;
     private final BooleanSupplier takesRequests;
+    private final Runnable describe;
 
     /**
      * @param listing null if the application has no node, and therefore no operators
      * @param takesRequests true for one of the job's schedules
+     * @param describe enters this instance's settings of the job in the catalog
      */
-    JobControls(@Nullable JobListing listing, String id, Environment environment, BooleanSupplier takesRequests) {
+    JobControls(
+            @Nullable JobListing listing,
+            String id,
+            Environment environment,
+            BooleanSupplier takesRequests,
+            Runnable describe) {
+        this.describe = describe;
         this.listing = listing;
         this.id = id;
         this.environment = environment;
@@ -51,6 +59,16 @@ final class JobControls {
                 && !entry.isScheduledBy(instance)
                 && listing.store().catalog().entries().values().stream()
                         .anyMatch(other -> other.holders().containsKey(instance));
+    }
+
+    /** Returns whether that instance is known to record its runs here. Early releases and the other site do not. */
+    boolean keepsRecords(String instance) {
+        return listing != null && listing.store().wasListed(instance);
+    }
+
+    /** Notes that this instance's settings apply from now on. */
+    void lead() {
+        environment.timers().execute(describe);
     }
 
     long news() {

@@ -141,15 +141,19 @@ public final class JobEngine implements Registration {
     /** Notes that the application has a job which this instance leaves to others. */
     public synchronized void expect(String leadership, String name) {
         if (listing != null) {
-            listing.put(new CatalogEntry.Description(leadership, name, "", "", version(), List.of()));
+            listing.put(new CatalogEntry.Description(leadership, name, "", "", version(), List.of()), () -> false);
         }
     }
 
     /** Runs a job by this plan, in turn with the other instances that do the same. */
     public Scheduled schedule(Job job, JobPlan plan, JobRunner runner) {
         String id = job.id();
-        JobControls controls = new JobControls(listing, id, environment, () -> of(id).allMatch(
-                        other -> other.plan().key().compareTo(plan.key()) >= 0));
+        JobControls controls = new JobControls(
+                listing,
+                id,
+                environment,
+                () -> of(id).allMatch(other -> other.plan().key().compareTo(plan.key()) >= 0),
+                () -> describe(job));
         ScheduledRuns runs = new ScheduledRuns(job, plan, runner, controls, () -> ending.stream()
                 .allMatch(other -> !other.job().id().equals(id) || other.hasEnded()));
         synchronized (this) {
@@ -173,18 +177,28 @@ public final class JobEngine implements Registration {
         return schedules.stream().filter(runs -> runs.job().id().equals(id));
     }
 
+    private synchronized void describe(Job job) {
+        if (of(job.id()).findAny().isPresent()) {
+            list(job, End.SUSPENDED);
+        }
+    }
+
     private void list(Job job, End ifUnscheduled) {
         List<ScheduledRuns> own = of(job.id()).toList();
         if (listing != null && own.isEmpty() && ifUnscheduled == End.CANCELLED) {
             listing.remove(job.id());
         } else if (listing != null) {
-            listing.put(new CatalogEntry.Description(
-                    job.leadership().name(),
-                    job.name(),
-                    fleet != null && fleet.whyFixed(job.leadership().source()) == null ? group(job.leadership()) : "",
-                    JobBoard.describe(own),
-                    version(),
-                    own.stream().map(ScheduledRuns::name).toList()));
+            listing.put(
+                    new CatalogEntry.Description(
+                            job.leadership().name(),
+                            job.name(),
+                            fleet != null && fleet.whyFixed(job.leadership().source()) == null
+                                    ? group(job.leadership())
+                                    : "",
+                            JobBoard.describe(own),
+                            version(),
+                            own.stream().map(ScheduledRuns::name).toList()),
+                    job.leadership()::leads);
         }
     }
 
@@ -203,7 +217,7 @@ public final class JobEngine implements Registration {
 
         /** Begins no further run. One that has begun goes on. Only the first call counts. */
         public void end(End why) {
-            runs.close();
+            runs.close(why == End.CANCELLED);
             synchronized (JobEngine.this) {
                 if (!schedules.remove(runs)) {
                     return;

@@ -15,9 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -37,7 +35,6 @@ public final class JobLeadership {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long SLOW_ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final Duration FAILOVER_WAIT = Duration.ofSeconds(5);
-    private static final Duration BRIEF_TERM = Duration.ofSeconds(15);
     private static final Duration SHORTEST_DOUBT = Duration.ofSeconds(2);
     private static final Duration START_WAIT = Duration.ofSeconds(15);
     /** Outlasts the restart of a group whose disposable instances were all killed. */
@@ -62,6 +59,7 @@ public final class JobLeadership {
     private final String self;
     private final BooleanSupplier followsLeader;
     private final Environment environment;
+    private final long createdNanos;
     private final List<Job> jobs = new CopyOnWriteArrayList<>();
     private final List<Call> calls = new ArrayList<>(); // guarded by itself
     /** Grows when a suspension begins and when it ends, so it is odd during one. */
@@ -77,8 +75,6 @@ public final class JobLeadership {
     private @Nullable Predecessor predecessor;
     /** The last leader that was seen, which may be this instance. */
     private @Nullable String lastLeader;
-    /** Those that have led within {@link #BRIEF_TERM} before the last change, and when the next one was first seen. */
-    private final Map<String, Long> recentLeaders = new HashMap<>();
     /** When this instance first saw that there is no leader; 0 while there is one. */
     private long vacantNanos;
     /** When the first call began to wait for a leader; 0 if none has since the last leader. */
@@ -97,6 +93,7 @@ public final class JobLeadership {
         this.self = self;
         this.followsLeader = followsLeader;
         this.environment = environment;
+        createdNanos = environment.nanoTime();
     }
 
     /** Returns the view of a source that is not the group of a known node. */
@@ -199,7 +196,7 @@ public final class JobLeadership {
             ledNanos = leads ? environment.nanoTime() : 0;
         }
         if (leads || follows) {
-            noteLeader(leads ? self : Objects.requireNonNull(predecessor).name);
+            lastLeader = leads ? self : Objects.requireNonNull(predecessor).name;
             vacantNanos = 0;
             awaitedNanos = 0;
         } else if (vacantNanos == 0) {
@@ -207,18 +204,9 @@ public final class JobLeadership {
         }
     }
 
-    private void noteLeader(String leader) {
-        if (lastLeader != null && !lastLeader.equals(leader)) {
-            long nowNanos = environment.nanoTime();
-            recentLeaders.values().removeIf(replacedNanos -> nowNanos - replacedNanos > BRIEF_TERM.toNanos());
-            recentLeaders.put(lastLeader, nowNanos);
-        }
-        lastLeader = leader;
-    }
-
-    /** Returns whether only brief terms lie between that leader and the present one, as when several stop at once. */
-    synchronized boolean hasLedRecently(String leader) {
-        return recentLeaders.containsKey(leader);
+    /** Returns for how long this instance has had jobs of this name. */
+    Duration age() {
+        return Duration.ofNanos(environment.nanoTime() - createdNanos);
     }
 
     /** Returns who led at the last call of {@link #leading}; null if none did, or its name is unknown. */

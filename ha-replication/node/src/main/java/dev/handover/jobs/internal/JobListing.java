@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +34,7 @@ final class JobListing {
     private final Environment environment;
     // Guarded by this:
     private final Map<String, CatalogEntry.Description> own = new TreeMap<>();
+    private final Map<String, BooleanSupplier> leading = new TreeMap<>();
     private final Set<String> news = new TreeSet<>();
     /** The request that each job has served last. */
     private final Map<String, String> served = new TreeMap<>();
@@ -56,13 +58,20 @@ final class JobListing {
         return store;
     }
 
-    synchronized void put(CatalogEntry.Description job) {
-        own.put(job.id(), job);
-        plan(GATHERING);
+    /** @param leads whether this instance runs the job, so that its settings are the ones to show */
+    synchronized void put(CatalogEntry.Description job, BooleanSupplier leads) {
+        leading.put(job.id(), leads);
+        CatalogEntry listed = store.catalog().entries().get(job.id());
+        if (!job.equals(own.put(job.id(), job))
+                || listed == null
+                || !job.equals(listed.job().in(job.version()))) {
+            plan(GATHERING);
+        }
     }
 
     synchronized void remove(String id) {
         own.remove(id);
+        leading.remove(id);
         served.remove(id);
         plan(GATHERING);
     }
@@ -166,10 +175,16 @@ final class JobListing {
             holders.keySet().retainAll(members);
         }
         holders.remove(fleet.self());
+        CatalogEntry.Description shown = entry.job();
+        if (job != null && !job.records().isEmpty()) {
+            boolean applies = !holders.containsValue(true)
+                    || leading.getOrDefault(job.id(), () -> false).getAsBoolean();
+            shown = applies ? job : shown.in(job.version());
+        }
         if (job != null) {
             holders.put(fleet.self(), !job.records().isEmpty());
         }
-        return entry.held(job == null || job.records().isEmpty() ? entry.job() : job, holders, now);
+        return entry.held(shown, holders, now);
     }
 
     private JobCatalog bounded(JobCatalog before, SortedMap<String, CatalogEntry> all) {

@@ -24,6 +24,10 @@ record Progress(
         return new Progress(schedule.toString(), Instant.MIN, 0, null, null, "");
     }
 
+    boolean isOf(Schedule times) {
+        return schedule.equals(times.toString());
+    }
+
     Progress at(Instant time) {
         return new Progress(schedule, time, attempt, retry, finished, request);
     }
@@ -45,7 +49,7 @@ record Progress(
         return new Progress(schedule, position, attempt, retry, finished, newRequest);
     }
 
-    Progress rescheduled(Schedule changed, Instant now) {
-        return new Progress(changed.toString(), now, 0, null, finished, request);
+    Progress rescheduled(Schedule changed) {
+        return new Progress(changed.toString(), position, 0, null, finished, request);
     }
 }

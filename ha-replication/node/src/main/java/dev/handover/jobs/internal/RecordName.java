@@ -1,5 +1,7 @@
 package dev.handover.jobs.internal;
 
+import java.util.List;
+
 /**
  * Where the record of a schedule is stored.
  *
@@ -7,14 +9,18 @@ package dev.handover.jobs.internal;
  *     first job that writes there owns it, and other beans of that class use their own names
  */
 record RecordName(String own, String shared) {
-    static RecordName of(String leadership, JobPlan plan) {
+    /**
+     * Returns the names that the record can have. Released versions choose one by the job's settings. So does a new
+     * record, which takes the first, and then keeps its name and format through any change of the settings.
+     */
+    static List<RecordName> all(String leadership, JobPlan plan) {
         // The hash keeps keys apart that differ only in characters which a name cannot have.
         String rest = leadership + ":" + plan.key() + ":"
                 + Integer.toHexString(plan.key().hashCode());
-        return plan.catchUp() == null
-                ? new RecordName(RecordText.name("schedule:" + rest), "")
-                : new RecordName(
-                        RecordText.name("job:" + rest), RecordText.name("job:" + leadership + ":" + plan.method()));
+        RecordName plain = new RecordName(RecordText.name("schedule:" + rest), "");
+        RecordName withCatchUp = new RecordName(
+                RecordText.name("job:" + rest), RecordText.name("job:" + leadership + ":" + plan.method()));
+        return plan.catchUp() == null ? List.of(plain, withCatchUp) : List.of(withCatchUp, plain);
     }
 
     boolean hasCatchUp() {

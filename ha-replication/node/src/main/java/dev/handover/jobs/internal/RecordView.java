@@ -5,6 +5,7 @@ import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -16,10 +17,10 @@ final class RecordView {
     private static final Duration LONGEST_AGE = Duration.ofMinutes(1);
 
     /** @param time of the reading, by this instance's clock */
-    record Seen(ScheduleRecord record, Instant time) {}
+    record Seen(RecordName name, ScheduleRecord record, Instant time) {}
 
     private final RecordStore records;
-    private final RecordName name;
+    private final List<RecordName> names;
     private final Environment environment;
     private final Consumer<RunHistory> onHistory;
     private volatile @Nullable Seen seen;
@@ -27,9 +28,9 @@ final class RecordView {
     private long askedNanos;
     private long news;
 
-    RecordView(RecordStore records, RecordName name, Environment environment, Consumer<RunHistory> onHistory) {
+    RecordView(RecordStore records, List<RecordName> names, Environment environment, Consumer<RunHistory> onHistory) {
         this.records = records;
-        this.name = name;
+        this.names = names;
         this.environment = environment;
         this.onHistory = onHistory;
     }
@@ -58,10 +59,11 @@ final class RecordView {
                 return;
             }
         }
-        read(announced).exceptionally(failure -> {
-            LOG.debug("{} is read again later", name.own(), failure);
-            return null;
-        });
+        read(announced, hasSameLeader && last != null ? List.of(last.name) : names)
+                .exceptionally(failure -> {
+                    LOG.debug("{} is read again later", names.get(0).own(), failure);
+                    return null;
+                });
     }
 
     /** Returns whether the schedule gives its leader no cause to write. */
@@ -74,13 +76,17 @@ final class RecordView {
     }
 
     CompletableFuture<Void> read(long announced) {
+        return read(announced, names);
+    }
+
+    private CompletableFuture<Void> read(long announced, List<RecordName> candidates) {
         synchronized (this) {
             news = announced;
             askedNanos = environment.nanoTime();
         }
-        return RecordReading.read(records, name).thenAccept(reading -> {
+        return RecordReading.read(records, candidates).thenAccept(reading -> {
             ScheduleRecord record = reading.record();
-            seen = record == null ? null : new Seen(record, environment.now());
+            seen = record == null ? null : new Seen(reading.name(), record, environment.now());
             if (record != null) {
                 onHistory.accept(record.history());
             }

@@ -2,6 +2,7 @@ package dev.handover.jobs.internal;
 
 import dev.handover.internal.Environment;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Decides when a leader writes the record of a schedule. {@link ScheduledRuns} calls it under its lock. */
@@ -64,6 +65,7 @@ final class RecordWriter {
 
     private boolean differs(ScheduleRecord record, ScheduleRecord last) {
         if (record.state() != last.state()
+                || !Objects.equals(record.cancelled(), last.cancelled())
                 || !record.progress().request().equals(last.progress().request())) {
             return true;
         }

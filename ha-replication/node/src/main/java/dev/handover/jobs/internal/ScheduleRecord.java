@@ -13,9 +13,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param owner the {@link RecordName#own} of its job; empty if a released version has written it
  * @param next when the next run is due by the leader's clock; null if that is not stored
+ * @param cancelled when the application has cancelled the job on its leader; null if it has not
  */
 record ScheduleRecord(
-        String owner, Leader leader, State state, Progress progress, @Nullable Instant next, RunHistory history) {
+        String owner,
+        Leader leader,
+        State state,
+        Progress progress,
+        @Nullable Instant next,
+        @Nullable Instant cancelled,
+        RunHistory history) {
     private static final String FORMAT = "handover schedule 1";
     private static final String FORMAT_WITH_CATCH_UP = "handover scheduled run 1";
 
@@ -76,7 +83,7 @@ record ScheduleRecord(
                         + RecordText.line("retry", progress.retry())
                         + RecordText.line("finished", progress.finished())
                         + RecordText.line("request", progress.request())
-                        + RecordText.line("next", next)
+                        + RecordText.line("next", next) + RecordText.line("cancelled", cancelled)
                         + RecordText.line("owner", owner)
                         + RecordText.line("leader", leader.name)
                         + RecordText.line("version", leader.version)
@@ -109,6 +116,7 @@ record ScheduleRecord(
                     state,
                     progress,
                     RecordText.time(values, "next"),
+                    RecordText.time(values, "cancelled"),
                     RunHistory.decode(values));
         });
     }

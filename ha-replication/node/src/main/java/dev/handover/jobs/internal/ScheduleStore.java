@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,12 +38,13 @@ final class ScheduleStore {
     private record Write(byte[] content, CompletableFuture<Boolean> stored) {}
 
     private final RecordStore records;
-    private final RecordName name;
+    private final List<RecordName> names;
     private final Environment environment;
     private final Runnable onAnswer;
     /** Beginning of the nonces, by which a write with a lost answer is recognised. */
     private final String writer;
 
+    private volatile RecordName name;
     private volatile @Nullable Reading reading;
     private volatile @Nullable String problem;
     private volatile boolean overtaken;
@@ -55,9 +57,10 @@ final class ScheduleStore {
     private @Nullable Write queued;
 
     /** @param onAnswer called after the reading, and when another instance has written first */
-    ScheduleStore(RecordStore records, RecordName name, Environment environment, Runnable onAnswer) {
+    ScheduleStore(RecordStore records, List<RecordName> names, Environment environment, Runnable onAnswer) {
         this.records = records;
-        this.name = name;
+        this.names = names;
+        name = names.get(0);
         this.environment = environment;
         this.onAnswer = onAnswer;
         writer = environment.randomUuid() + "/";
@@ -69,8 +72,8 @@ final class ScheduleStore {
         return reading;
     }
 
-    String owner() {
-        return name.own();
+    RecordName name() {
+        return name;
     }
 
     boolean isOvertaken() {
@@ -142,7 +145,7 @@ final class ScheduleStore {
     }
 
     private CompletableFuture<Void> read() {
-        return RecordReading.read(records, name).thenCompose(stored -> {
+        return RecordReading.read(records, names).thenCompose(stored -> {
             long askedNanos = environment.nanoTime();
             return records.clockMillis()
                     .exceptionally(failure -> {
@@ -157,7 +160,8 @@ final class ScheduleStore {
         Instant time = storeMillis == VersionedRecord.UNKNOWN ? environment.now() : Instant.ofEpochMilli(storeMillis);
         long nowNanos = environment.nanoTime();
         synchronized (this) {
-            storedName = stored.name();
+            name = stored.name();
+            storedName = stored.key();
             version = stored.version();
             reading = new Reading(stored.record(), time.minusNanos(nowNanos), Duration.ofNanos(nowNanos - askedNanos));
             answered(null);

@@ -20,15 +20,14 @@ import org.slf4j.Logger;
 final class ScheduleTerm {
     private static final Logger LOG = Loggers.of(ScheduleTerm.class);
 
-    /** How long a cron tick without a catch-up waits for a leader, and for the store. */
-    static final Duration LONGEST_WAIT = Duration.ofMinutes(2);
-
     /** A schedule waits at most this long, or for two ticks, after a clock was ahead. */
     private static final Duration LONGEST_SKEW = Duration.ofMinutes(10);
 
     private static final Duration LONGEST_SKEW_IF_FREQUENT = Duration.ofMinutes(1);
     /** Up to this period, an interval does not wait for the store. At worst, a successor's first run is early. */
     private static final Duration LONGEST_UNCLAIMED = Duration.ofMinutes(1);
+
+    private static final String OVERTAKEN = "the next one was due before it had a leader and a thread";
 
     /**
      * A run that this leader is about to begin.
@@ -49,12 +48,12 @@ final class ScheduleTerm {
     private final Instant clockOrigin;
     private Progress progress;
     private Instant notBefore = Instant.MIN;
+    private @Nullable Instant cancelled;
 
     /**
      * Continues the schedule.
      *
      * @param store null if there is none; otherwise it has been read, if the plan needs a record
-     * @param uptime time since this instance has begun to schedule the job
      * @param former this instance's last term, which may know more than a restored store
      */
     ScheduleTerm(
@@ -62,7 +61,7 @@ final class ScheduleTerm {
             JobPlan plan,
             JobControls controls,
             @Nullable ScheduleStore store,
-            Duration uptime,
+            FollowedSchedule.Presence presence,
             @Nullable ScheduleTerm former) {
         this.job = job;
         this.plan = plan;
@@ -84,22 +83,24 @@ final class ScheduleTerm {
         writer = store == null
                 ? null
                 : new RecordWriter(store, controls, environment, job.history().failures());
-        if (record != null && window != null) {
+        if (record != null && (window != null || record.state() == ScheduleRecord.State.OPEN)) {
             progress = record.state() == ScheduleRecord.State.RUNNING
                     ? policy.lost(record.progress(), record, now())
                     : record.progress();
-            return;
-        }
-        continueOwn(former, record);
-        record = record != null
-                        && plan.needsRecord()
-                        && record.progress().schedule().equals(schedule.toString())
-                ? record
-                : null;
-        if (schedule instanceof Interval interval) {
-            continueInterval(interval, record, now().minus(uptime));
         } else {
-            continueCron(record, now().minus(uptime), reading == null ? Duration.ZERO : reading.clockError());
+            continueOwn(former, record);
+        }
+        if (progress.retry() != null) {
+            return; // an unfinished run comes first, whatever the settings are now
+        }
+        Instant start = now().minus(presence.uptime());
+        if (reading != null && record != null && plan.needsRecord()) {
+            continueRecord(record, start, reading.clockError());
+            findDueRun(record, start, presence.downUntil());
+        } else if (schedule instanceof Interval interval) {
+            beginInterval(interval, start);
+        } else {
+            beginCron(start, presence.downUntil());
         }
     }
 
@@ -117,14 +118,8 @@ final class ScheduleTerm {
         }
     }
 
-    private void continueInterval(Interval interval, @Nullable ScheduleRecord record, Instant start) {
+    private void beginInterval(Interval interval, Instant start) {
         Instant origin = interval.origin(start);
-        if (record != null) {
-            Instant latest = origin.isAfter(now()) ? origin : now(); // the store's clock may have been set back
-            advance(Collections.min(List.of(record.progress().position(), latest)));
-            notBefore = start.plus(interval.warmUp());
-            return;
-        }
         advance(origin);
         if ((store == null || !plan.needsRecord()) && job.leadership().predecessor() != null) {
             Instant elected = now().minus(job.leadership().ledFor());
@@ -133,39 +128,82 @@ final class ScheduleTerm {
         }
     }
 
-    private void continueCron(@Nullable ScheduleRecord record, Instant start, Duration clockError) {
+    /** A new schedule has no ticks from the time before it applied. */
+    private void beginCron(Instant start, @Nullable Instant downUntil) {
         JobLeadership.Predecessor predecessor = job.leadership().predecessor();
-        if (record != null) {
-            advance(record.progress().position());
-            if (record.state() == ScheduleRecord.State.UNRECORDED) { // up to the time that its leader's clock shows
-                long aheadMillis = record.leader().aheadMillis() + 2 * RecordWriter.CLOCK_TOLERANCE_MILLIS;
-                advance(storeTime().plus(clockError).plusMillis(aheadMillis));
+        advance(start);
+        advance(downUntil);
+        advance(predecessor == null ? null : predecessor.until());
+    }
+
+    /** Advances past the runs that have begun, or may have. */
+    private void continueRecord(ScheduleRecord record, Instant start, Duration clockError) {
+        Instant position = record.progress().position();
+        if (record.state() == ScheduleRecord.State.UNRECORDED) { // up to the time that its leader's clock shows
+            long aheadMillis = record.leader().aheadMillis() + 2 * RecordWriter.CLOCK_TOLERANCE_MILLIS;
+            position = Collections.max(
+                    List.of(position, storeTime().plus(clockError).plusMillis(aheadMillis)));
+        }
+        JobLeadership.Predecessor predecessor = job.leadership().predecessor();
+        if (schedule instanceof Interval interval) {
+            Instant latest = Collections.max(List.of(interval.origin(start), now()));
+            position = Collections.min(List.of(position, latest)); // the store's clock may have been set back
+            notBefore = start.plus(interval.warmUp());
+        } else if (plan.catchUp() == null
+                && predecessor != null
+                && !record.isOf(predecessor.name())
+                && !controls.keepsRecords(predecessor.name())) {
+            advance(predecessor.until());
+        }
+        advance(position);
+    }
+
+    /** Each later tick of the recorded schedule is due, unless the job was cancelled or its application was down. */
+    private void findDueRun(ScheduleRecord record, Instant start, @Nullable Instant downUntil) {
+        boolean isChanged = !record.progress().isOf(schedule);
+        Schedule recorded =
+                isChanged ? CronExpressions.ofRecord(record.progress().schedule()) : schedule;
+        Duration window = plan.catchUp();
+        Instant due = null;
+        if (recorded != null && record.cancelled() != null) {
+            skipCancelled(recorded, record.cancelled(), start);
+        }
+        if (recorded instanceof CronSchedule cron && !controls.isPaused()) {
+            if (window == null && downUntil != null) {
+                giveUpUntil(cron, downUntil, "no instance with the job was running");
             }
-        } else {
-            advance(start);
+            due = cron.latest(progress.position(), now());
+            if (window == null && due != null) {
+                giveUpUntil(cron, due.minusNanos(1), OVERTAKEN);
+            }
         }
-        if (predecessor != null
-                && (record == null
-                        || !(record.isOf(predecessor.name())
-                                || job.leadership()
-                                        .hasLedRecently(record.leader().name())))) {
-            advance(predecessor.until()); // a leader of an earlier release or of the other site leaves no record here
+        if (isChanged && recorded != null && due != null && !recorded.isFrequent()) {
+            progress = progress.rescheduled(recorded).at(due).attempted(0, due);
+        } else if (isChanged) {
+            progress = progress.rescheduled(schedule);
+            if (schedule instanceof CronSchedule) {
+                beginCron(start, downUntil);
+            }
         }
-        if (plan.catchUp() != null || controls.isPaused()) {
-            return;
+    }
+
+    /** Skips the ticks that would count as missed. A catch-up still applies, because stops also cancel jobs. */
+    private void skipCancelled(Schedule times, Instant since, Instant start) {
+        Duration window = plan.catchUp();
+        boolean canMiss = times instanceof CronSchedule || (window != null && !plan.isFixedDelay());
+        if (canMiss && times.latest(progress.position(), since) == null) {
+            Instant oldest = window == null ? start : now().minusNanos(TimeUnit.NANOSECONDS.convert(window));
+            advance(times.latest(progress.position(), Collections.min(List.of(start, oldest))));
         }
-        Instant oldest = now().minus(job.leadership().ledFor()).minus(LONGEST_WAIT);
-        // Without a predecessor, the application was down before the start.
-        Instant lost =
-                schedule.latest(progress.position(), predecessor != null || oldest.isAfter(start) ? oldest : start);
-        if (lost != null) {
-            giveUp(lost, "no leader could begin it in time");
-            advance(lost);
-        }
-        Instant latest = schedule.latest(progress.position(), now());
-        Instant first = schedule.next(progress.position());
-        if (latest != null && first != null && first.isBefore(latest)) {
-            giveUp(first, "the next one was due before a leader could begin it");
+    }
+
+    /** Gives up the ticks up to this time, with one report. */
+    private void giveUpUntil(Schedule times, Instant until, String reason) {
+        Instant last = times.latest(progress.position(), until);
+        if (last != null) {
+            Instant first = times.next(progress.position());
+            giveUp(last, last.equals(first) ? reason : reason + " (also the runs from " + first + " on)");
+            advance(last);
         }
     }
 
@@ -234,9 +272,7 @@ final class ScheduleTerm {
             return environment.nanoTime() - claim.madeNanos > ScheduleStore.USUAL_WAIT.toNanos()
                     && Duration.between(claim.tick.due(), now()).compareTo(plan.catchUp()) > 0;
         }
-        return schedule instanceof CronSchedule
-                && !claim.isRequested
-                && (environment.nanoTime() - claim.madeNanos > LONGEST_WAIT.toNanos() || isDueByTime());
+        return schedule instanceof CronSchedule && !claim.isRequested && claim.before.retry() == null && isDueByTime();
     }
 
     private boolean isFarAhead(Instant now) {
@@ -264,14 +300,25 @@ final class ScheduleTerm {
             progress = progress.finished(null).at(now.minusNanos(TimeUnit.NANOSECONDS.convert(window)));
         }
         progress = policy.settled(progress, controls.isPaused(), now);
+        if (progress.retry() == null && !progress.isOf(schedule)) { // the last run of the former schedule has ended
+            progress = progress.rescheduled(schedule).advanced(now);
+        }
         controls.served(progress.request());
     }
 
     /** Stores that the run which {@link #isDue} is about to begin. It also serves the request of an operator. */
     Claim claim() {
+        Instant now = now();
+        if (schedule instanceof CronSchedule
+                && plan.catchUp() == null
+                && !plan.isFrequent()
+                && progress.retry() == null) {
+            Instant latest = schedule.latest(progress.position(), now);
+            giveUpUntil(schedule, latest == null ? now : latest.minusNanos(1), OVERTAKEN);
+        }
         Progress before = progress;
         boolean isRequested = isRequested();
-        Instant due = before.retry() != null ? before.position() : advanceToRun();
+        Instant due = before.retry() != null ? before.position() : advanceToRun(now);
         progress = progress.attempted(before.retry() != null ? before.attempt() + 1 : 1, null);
         progress = isRequested ? progress.serving(controls.request()) : progress;
         save(true);
@@ -285,8 +332,7 @@ final class ScheduleTerm {
     }
 
     /** Returns when the new run was due. */
-    private Instant advanceToRun() {
-        Instant now = now();
+    private Instant advanceToRun(Instant now) {
         Instant tick = plan.isFixedDelay() ? null : schedule.latest(progress.position(), now);
         Instant due = tick != null ? tick : now;
         if (tick != null || plan.isFixedDelay() || plan.catchUp() != null) { // otherwise a request moves nothing
@@ -318,6 +364,11 @@ final class ScheduleTerm {
         write(plan.isFrequent() ? ScheduleRecord.State.UNRECORDED : state(isRunning));
     }
 
+    /** Notes that no run is wanted from now on, unless another instance has the job. */
+    void cancel() {
+        cancelled = environment.now();
+    }
+
     /** Stores the exact position, after which this term begins no run. */
     void end(boolean isRunning) {
         write(state(isRunning && !plan.isFrequent()));
@@ -342,6 +393,6 @@ final class ScheduleTerm {
                 plan.needsRecord() ? Duration.between(storeTime(), now).toMillis() : 0;
         ScheduleRecord.Leader leader =
                 new ScheduleRecord.Leader(job.leadership().self(), job.version(), aheadMillis);
-        writer.offer(new ScheduleRecord(store.owner(), leader, state, progress, next, job.history()));
+        writer.offer(new ScheduleRecord(store.name().own(), leader, state, progress, next, cancelled, job.history()));
     }
 }

@@ -68,12 +68,15 @@ final class ScheduledRuns implements DueRuns {
     private final JobLeadership leadership;
     private final Environment environment;
     private final @Nullable RecordStore records;
-    private final RecordName name;
+    private final List<RecordName> names;
     private final @Nullable RecordView view;
     private final FollowedSchedule followed;
     private final JobTimer timer;
     /** Whether the schedule that this one replaces on this instance has ended its last run. */
     private final BooleanSupplier isFree;
+    /** Where this instance has last found the record as the leader. */
+    private volatile RecordName name;
+
     // Guarded by this:
     private State state = new Following();
     /** Belongs to the present term, or to the last one, whose writes may still be under way. */
@@ -97,8 +100,9 @@ final class ScheduledRuns implements DueRuns {
         records = runner.records();
         leadership = job.leadership();
         environment = leadership.environment();
-        name = RecordName.of(leadership.name(), plan);
-        view = records == null ? null : new RecordView(records, name, environment, job::inherit);
+        names = RecordName.all(leadership.name(), plan);
+        name = names.get(0);
+        view = records == null ? null : new RecordView(records, names, environment, job::inherit);
         followed = new FollowedSchedule(job, plan, controls, view, uptime(), runner.skipped());
         timer = new JobTimer(this::check, this::nanosToNextCheck, runner.alarms(), environment);
     }
@@ -231,7 +235,13 @@ final class ScheduledRuns implements DueRuns {
 
     /** Follows the leadership, the store and the time. It begins no run, and therefore does not block. */
     void observe() {
-        observe(leadership.leading());
+        Leadership.Leading leading = leadership.leading();
+        synchronized (this) {
+            observe(leading);
+            if (state instanceof Waiting waiting && leads()) {
+                waiting.term.save(isAtWork()); // a successor must find the run that waits for a thread
+            }
+        }
     }
 
     private synchronized void observe(Leadership.@Nullable Leading leading) {
@@ -272,13 +282,16 @@ final class ScheduledRuns implements DueRuns {
                 return;
             }
             state = new Reading(epoch, environment.nanoTime());
-            store = records == null ? null : new ScheduleStore(records, name, environment, this::wake);
+            store = records == null ? null : new ScheduleStore(records, names, environment, this::wake);
             if (store != null) {
                 store.retry();
             }
         }
         if (state instanceof Reading reading && hasRead(reading)) {
-            state = new Waiting(epoch, new ScheduleTerm(job, plan, controls, store, uptime(), former));
+            state = new Waiting(
+                    epoch, new ScheduleTerm(job, plan, controls, store, followed.presence(uptime()), former));
+            name = store == null ? name : store.name();
+            controls.lead();
         }
         if (state instanceof Claiming claiming && controls.isPaused() && !claiming.claim.isRequested()) {
             giveBack();
@@ -448,8 +461,12 @@ final class ScheduledRuns implements DueRuns {
     }
 
     /** Begins no further run. One that has begun goes on. */
-    synchronized void close() {
+    synchronized void close(boolean isCancelled) {
         timer.close();
+        ScheduleTerm term = state.term();
+        if (term != null && isCancelled) {
+            term.cancel();
+        }
         release();
         state = new Closed();
     }

@@ -45,6 +45,7 @@ class JobRecordsTest {
                 ScheduleRecord.State.values()[random.nextInt(4)],
                 new Progress("interval", TIME, random.nextInt(11), TIME, null, new JobAction(text(), TIME).encode()),
                 TIME,
+                random.nextBoolean() ? TIME : null,
                 history);
     }
 
