@@ -60,6 +60,55 @@ class DueRunsTest extends JobScenario {
         assertThat(bill.ticks).extracting(Tick::due).containsExactly(time(3600));
     }
 
+    /** Adds a job with its own name, which occupies the only thread for this time. */
+    private Scripted occupying(String name, int second, int seconds) {
+        cluster.threads = 1;
+        Scripted job = new Scripted(name);
+        job.hasOwnName = true;
+        job.schedule = new Interval(ofHours(24), ofSeconds(second), true);
+        job.script = on -> cluster.simulator.sleep(ofSeconds(seconds));
+        return job;
+    }
+
+    @Test
+    void shouldMoveOnlyToAnInstanceWithAFreeThread() {
+        List<Scripted> jobs = List.of(occupying("a", 100, 1000), occupying("b", 101, 200), occupying("c", 101, 200));
+        startTwo();
+        cluster.electOwn();
+        at(2000);
+
+        assertThat(jobs)
+                .flatMap(job -> job.runs)
+                .map(run -> run.substring(0, 4))
+                .containsExactly("i1 1", "i2 1", "i2 3");
+        assertThat(cluster.transfers).hasSize(2);
+        assertThat(cluster.transfersToBusy).isZero();
+    }
+
+    @Test
+    void shouldKeepItsPlaceInTheQueueWhenItIsWoken() {
+        occupying("long", 100, 100);
+        Scripted early = occupying("early", 101, 10);
+        occupying("late", 102, 10);
+        var only = start();
+        cluster.electOwn();
+        at(150);
+        only.jobs.get(early).leadership().changed();
+        at(300);
+
+        assertThat(early.runs).containsExactly("i1 200");
+    }
+
+    @Test
+    void shouldReportATickThatTheNextOneOvertakes() {
+        occupying("long", 100, 7200);
+        cluster.lead(start());
+        cluster.electOwn();
+        at(7400);
+
+        assertThat(outcomes()).containsExactly(Outcome.SUCCEEDED, Outcome.MISSED);
+    }
+
     @Test
     void shouldReportATickAtWhichNoInstanceWasRunning() {
         cluster.lead(start());

@@ -26,7 +26,9 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +64,11 @@ final class JobCluster implements AutoCloseable {
             return null;
         }
 
+        /** Returns whether it has an election of its own, instead of the common one. */
+        default boolean hasOwnName() {
+            return false;
+        }
+
         /** Returns class and method, which two beans can share. */
         default String declaration() {
             return name();
@@ -69,6 +77,8 @@ final class JobCluster implements AutoCloseable {
         /** @param tick null for a call of the application */
         void run(Member on, @Nullable Tick tick) throws Exception;
     }
+
+    private record Term(Member leader, long epoch) {}
 
     final Simulator simulator;
     final List<Member> members = new ArrayList<>();
@@ -89,8 +99,15 @@ final class JobCluster implements AutoCloseable {
     final List<Instant> transfers = new ArrayList<>();
 
     String version = "1";
+    /** Number of threads in the scheduler of each instance. */
+    int threads = Integer.MAX_VALUE;
+    /** Number of transfers to an instance whose threads were all occupied. */
+    int transfersToBusy;
 
     private final InMemoryRecords records;
+    /** The elections of the methods that have their own. */
+    private final Map<Method, Term> terms = new LinkedHashMap<>();
+
     private @Nullable Member leader;
     private long epoch;
     private int started;
@@ -151,9 +168,34 @@ final class JobCluster implements AutoCloseable {
         members.forEach(member -> member.leadership.changed());
     }
 
+    /** Lets the oldest instance lead the own elections that have no leader. */
+    void electOwn() {
+        for (Method method : methods) {
+            if (method.hasOwnName() && !members.isEmpty() && leaderOf(method) == null) {
+                lead(method, members.get(0));
+            }
+        }
+    }
+
+    private @Nullable Member leaderOf(Method method) {
+        Term term = terms.get(method);
+        return term != null && members.contains(term.leader) ? term.leader : null;
+    }
+
+    private void lead(Method method, Member next) {
+        terms.merge(method, new Term(next, 1), (last, first) -> new Term(next, last.epoch + 1));
+        members.forEach(member -> member.jobs.get(method).leadership().changed());
+    }
+
     void stop(Member member) {
         member.schedules.values().forEach(schedule -> schedule.end(JobEngine.End.STOPPED));
-        simulator.world().join(member.leadership.suspend(GRACE, GRACE));
+        Stream.concat(
+                        Stream.of(member.leadership),
+                        member.jobs.values().stream().map(Job::leadership))
+                .distinct()
+                .map(name -> name.suspend(GRACE, GRACE))
+                .toList()
+                .forEach(simulator.world()::join);
         simulator.world().join(member.engine.leave());
         kill(member, Duration.ofMillis(20));
     }
@@ -164,6 +206,7 @@ final class JobCluster implements AutoCloseable {
         if (member == leader) {
             elect(vacancy);
         }
+        electOwn();
     }
 
     void remove(Method method) {
@@ -176,7 +219,32 @@ final class JobCluster implements AutoCloseable {
         simulator.close();
     }
 
-    /** One instance. Its scheduler has a thread for each check, like one with virtual threads. */
+    /** The part of one instance in the own election of a method. */
+    private final class Seat implements LeadershipSource {
+        private final Member member;
+        private final Method method;
+
+        Seat(Member member, Method method) {
+            this.member = member;
+            this.method = method;
+        }
+
+        @Override
+        public Leadership current() {
+            Term term = terms.get(method);
+            Member present = leaderOf(method);
+            return present == member
+                    ? new Leadership.Leading(term.epoch, () -> term.equals(terms.get(method)))
+                    : new Leadership.Following(present == null ? null : present.name, 1);
+        }
+
+        @Override
+        public Registration listen(Consumer<? super Leadership> listener) {
+            return () -> {}; // it moves only between runs
+        }
+    }
+
+    /** One instance. */
     final class Member implements LeadershipSource, JobFleet {
         final String name;
         final SimulatedProcess process;
@@ -190,6 +258,8 @@ final class JobCluster implements AutoCloseable {
         private final Map<Method, JobEngine.Scheduled> schedules = new LinkedHashMap<>();
         private final Candidacy candidacy;
         private final RecordStore store;
+        private final Deque<Runnable> queue = new ArrayDeque<>();
+        private int occupied;
 
         private Member(String name, boolean hasScheduler, Duration clockError) {
             this.name = name;
@@ -202,12 +272,20 @@ final class JobCluster implements AutoCloseable {
             engine = JobEngine.start(process, this, store);
             engine.add(leadership);
             for (Method method : methods) {
-                Job job = new Job(method.name(), leadership, true, method.timeLimit());
+                Job job = new Job(
+                        method.name(), method.hasOwnName() ? join(method) : leadership, true, method.timeLimit());
                 jobs.put(method, job);
                 if (hasScheduler) {
                     schedule(method);
                 }
             }
+        }
+
+        private JobLeadership join(Method method) {
+            JobLeadership own = new JobLeadership(
+                    method.name(), new Seat(this, method), name, () -> leaderOf(method) != null, process);
+            engine.add(own);
+            return own;
         }
 
         void schedule(Method method) {
@@ -230,7 +308,7 @@ final class JobCluster implements AutoCloseable {
         }
 
         JobStatus status(Method method) {
-            return Objects.requireNonNull(engine.board().job("jobs/" + method.name()));
+            return Objects.requireNonNull(engine.board().job((method.hasOwnName() ? "" : "jobs/") + method.name()));
         }
 
         @Override
@@ -272,28 +350,41 @@ final class JobCluster implements AutoCloseable {
         @Override
         public CompletableFuture<?> transfer(LeadershipSource source, String successor) {
             transfers.add(now());
-            lead(members.stream()
+            Member next = members.stream()
                     .filter(member -> member.name.equals(successor))
                     .findAny()
-                    .orElseThrow());
+                    .orElseThrow();
+            transfersToBusy += next.occupied == threads ? 1 : 0;
+            if (source instanceof Seat seat) {
+                lead(seat.method, next);
+            } else {
+                lead(next);
+            }
             return CompletableFuture.completedFuture(null);
         }
 
         /** The timer ignores an alarm that it has cancelled. */
         private Registration after(long nanos, Runnable task) {
             process.timers().after(nanos, TimeUnit.NANOSECONDS, () -> {
-                try {
-                    if (!isStuck) {
-                        task.run();
-                    }
-                } catch (RuntimeException | AssertionError e) {
-                    if (process.isAlive()
-                            && !(e.getCause() instanceof IOException)) { // the jobs of the tests fail with that
-                        simulator.fail(name + ": " + e.getMessage(), e);
-                    }
+                queue.add(task);
+                while (!isStuck && occupied < threads && !queue.isEmpty()) {
+                    occupied++;
+                    run(queue.remove());
+                    occupied--;
                 }
             });
             return () -> {};
+        }
+
+        private void run(Runnable task) {
+            try {
+                task.run();
+            } catch (RuntimeException | AssertionError e) {
+                if (process.isAlive()
+                        && !(e.getCause() instanceof IOException)) { // the jobs of the tests fail with that
+                    simulator.fail(name + ": " + e.getMessage(), e);
+                }
+            }
         }
 
         private RecordStore connect() {

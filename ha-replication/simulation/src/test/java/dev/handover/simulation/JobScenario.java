@@ -40,6 +40,7 @@ abstract class JobScenario {
         Duration timeLimit;
 
         Script script = on -> {};
+        boolean hasOwnName;
 
         Scripted(String name) {
             this.name = name;
@@ -49,6 +50,11 @@ abstract class JobScenario {
         @Override
         public String name() {
             return name;
+        }
+
+        @Override
+        public boolean hasOwnName() {
+            return hasOwnName;
         }
 
         @Override

@@ -58,7 +58,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p><b>Schedules</b> belong to the cluster. A new leader continues the period, repeats no tick, and begins the latest
  * tick if no other leader has. {@link CatchUp} makes up for failed runs, and for ticks at which no instance ran.
- * An election moves to another instance if a job fails three times in a row, or a due run gets no thread.
+ * An election moves to another instance if a job fails three times in a row, or only that one has a free thread.
  *
  * <p>The application does not start if the annotation would have no effect. This is the case if nothing can elect a
  * leader, if a proxy cannot intercept the method ({@code private}, {@code final}, {@code static}), and if the method is

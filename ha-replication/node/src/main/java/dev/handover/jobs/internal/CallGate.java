@@ -34,6 +34,10 @@ final class CallGate {
         return true;
     }
 
+    synchronized boolean isIdle() {
+        return calls == 0;
+    }
+
     void close() {
         closed = true;
     }

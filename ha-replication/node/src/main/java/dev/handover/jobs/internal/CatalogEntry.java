@@ -21,7 +21,8 @@ record CatalogEntry(
         Instant changed,
         @Nullable JobAction pause,
         @Nullable JobAction request,
-        long news) {
+        long news,
+        ThreadSearch search) {
     /**
      * What an instance says about its job.
      *
@@ -45,21 +46,25 @@ record CatalogEntry(
     }
 
     static CatalogEntry of(Description job, Instant now) {
-        return new CatalogEntry(job, Map.of(), now, null, null, 0);
+        return new CatalogEntry(job, Map.of(), now, null, null, 0, ThreadSearch.NONE);
     }
 
     CatalogEntry held(Description described, Map<String, Boolean> instances, Instant now) {
         return described.equals(job) && instances.equals(holders)
                 ? this
-                : new CatalogEntry(described, instances, now, pause, request, news);
+                : new CatalogEntry(described, instances, now, pause, request, news, search);
     }
 
     CatalogEntry controlled(@Nullable JobAction newPause, @Nullable JobAction newRequest) {
-        return new CatalogEntry(job, holders, changed, newPause, newRequest, news);
+        return new CatalogEntry(job, holders, changed, newPause, newRequest, news, search);
     }
 
     CatalogEntry announced() {
-        return new CatalogEntry(job, holders, changed, pause, request, news + 1);
+        return new CatalogEntry(job, holders, changed, pause, request, news + 1, search);
+    }
+
+    CatalogEntry searching(ThreadSearch next) {
+        return new CatalogEntry(job, holders, changed, pause, request, news, next);
     }
 
     boolean isHeldByAny(Set<String> instances) {

@@ -82,7 +82,8 @@ record JobCatalog(SortedMap<String, CatalogEntry> entries) {
                 entry.changed(),
                 entry.pause() == null ? "" : entry.pause().encode(),
                 entry.request() == null ? "" : entry.request().encode(),
-                entry.news());
+                entry.news(),
+                entry.search().encode(instances));
     }
 
     /** @throws IllegalArgumentException if the record is damaged or has another format */
@@ -117,6 +118,7 @@ record JobCatalog(SortedMap<String, CatalogEntry> entries) {
                 Instant.parse(fields.get(7)),
                 JobAction.decode(fields.get(8)),
                 JobAction.decode(fields.get(9)),
-                Long.parseLong(fields.get(10)));
+                Long.parseLong(fields.get(10)),
+                fields.size() > 11 ? ThreadSearch.decode(fields.get(11), instances) : ThreadSearch.NONE);
     }
 }

@@ -71,6 +71,18 @@ final class JobControls {
         environment.timers().execute(describe);
     }
 
+    /** Notes that the job has a thread here. That ends the search of a leader, and is the answer of a follower. */
+    void hasThread(String self, boolean leads) {
+        CatalogEntry entry = entry();
+        ThreadSearch seen = entry == null ? ThreadSearch.NONE : entry.search();
+        if (listing != null && !seen.id().isEmpty() && (leads || !seen.free().contains(self))) {
+            listing.search(id, stored -> {
+                ThreadSearch next = leads ? ThreadSearch.NONE : stored.answeredBy(self);
+                return stored.id().equals(seen.id()) ? next : stored;
+            });
+        }
+    }
+
     long news() {
         CatalogEntry entry = entry();
         return entry == null ? 0 : entry.news();

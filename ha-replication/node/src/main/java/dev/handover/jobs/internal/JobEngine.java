@@ -27,6 +27,7 @@ import org.slf4j.Logger;
  */
 public final class JobEngine implements Registration {
     private static final Logger LOG = Loggers.of(JobEngine.class);
+    private static final Duration WHILE_MOVING = Duration.ofSeconds(1);
     private static final Duration WHILE_LEADING = Duration.ofSeconds(5);
     private static final Duration WHILE_FOLLOWING = Duration.ofSeconds(15);
 
@@ -43,6 +44,7 @@ public final class JobEngine implements Registration {
     private final Environment environment;
     private final @Nullable JobFleet fleet;
     private final @Nullable JobListing listing;
+    private final @Nullable FreeThreads threads;
     private final JobBoard board;
     private final List<ScheduledRuns> schedules = new CopyOnWriteArrayList<>();
     /** Closed schedules whose last run or write may still be under way. */
@@ -64,6 +66,7 @@ public final class JobEngine implements Registration {
         this.environment = environment;
         this.fleet = fleet;
         this.listing = listing;
+        threads = listing == null ? null : new FreeThreads(listing, environment);
         board = newBoard();
     }
 
@@ -114,7 +117,7 @@ public final class JobEngine implements Registration {
         String group = group(leadership);
         return elections.computeIfAbsent(
                 group.isEmpty() ? leadership.source() : group,
-                key -> new Resignation(leadership, fleet, this::catalog));
+                key -> new Resignation(leadership, fleet, threads, this::catalog));
     }
 
     private static String group(JobLeadership leadership) {
@@ -300,7 +303,8 @@ public final class JobEngine implements Registration {
         } catch (RuntimeException e) {
             LOG.error("the supervision of the jobs has failed, and is repeated", e);
         } finally {
-            superviseAfter(leads ? WHILE_LEADING : WHILE_FOLLOWING);
+            Duration usual = leads ? WHILE_LEADING : WHILE_FOLLOWING;
+            superviseAfter(threads != null && threads.isMoving() ? WHILE_MOVING : usual);
         }
     }
 

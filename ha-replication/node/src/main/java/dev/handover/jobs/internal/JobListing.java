@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +37,7 @@ final class JobListing {
     private final Map<String, CatalogEntry.Description> own = new TreeMap<>();
     private final Map<String, BooleanSupplier> leading = new TreeMap<>();
     private final Set<String> news = new TreeSet<>();
+    private final Map<String, UnaryOperator<ThreadSearch>> searches = new TreeMap<>();
     /** The request that each job has served last. */
     private final Map<String, String> served = new TreeMap<>();
     /** The members at the first listing, each with whether it had one of this instance's jobs. */
@@ -81,6 +83,12 @@ final class JobListing {
         plan(GATHERING);
     }
 
+    /** Changes a search. A failed write is not repeated, because its answers would be outdated. */
+    synchronized void search(String id, UnaryOperator<ThreadSearch> change) {
+        searches.put(id, change);
+        plan(GATHERING);
+    }
+
     synchronized void served(String id, String request) {
         if (!request.equals(served.put(id, request))) {
             announce(id);
@@ -109,6 +117,7 @@ final class JobListing {
     private void write(long planned) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         Set<String> announced;
+        Map<String, UnaryOperator<ThreadSearch>> searched;
         synchronized (this) {
             if (closed || planned != plannedNanos) {
                 return;
@@ -121,8 +130,10 @@ final class JobListing {
             writing = done;
             announced = Set.copyOf(news);
             news.clear();
+            searched = Map.copyOf(searches);
+            searches.clear();
         }
-        store.change(catalog -> listed(catalog, announced)).whenComplete((nothing, failure) -> {
+        store.change(catalog -> listed(catalog, announced, searched)).whenComplete((nothing, failure) -> {
             if (failure != null) {
                 LOG.debug("the jobs of {} are listed later", fleet.self(), failure);
                 synchronized (this) {
@@ -134,7 +145,8 @@ final class JobListing {
         });
     }
 
-    private synchronized JobCatalog listed(JobCatalog before, Set<String> announced) {
+    private synchronized JobCatalog listed(
+            JobCatalog before, Set<String> announced, Map<String, UnaryOperator<ThreadSearch>> searched) {
         Set<String> members = fleet.members();
         Instant now = environment.now();
         SortedMap<String, CatalogEntry> all = new TreeMap<>(before.entries());
@@ -155,6 +167,8 @@ final class JobListing {
             if (next.request() != null && next.request().encode().equals(served.get(id))) {
                 next = next.controlled(next.pause(), null);
             }
+            next = next.searching(
+                    searched.getOrDefault(id, UnaryOperator.identity()).apply(next.search()));
             return announced.contains(id) ? next.announced() : next;
         });
         all.values()
@@ -232,7 +246,7 @@ final class JobListing {
                 own.clear();
             }
         }
-        return store.change(catalog -> listed(catalog, Set.of())).exceptionally(failure -> {
+        return store.change(catalog -> listed(catalog, Set.of(), Map.of())).exceptionally(failure -> {
             LOG.debug("{} stays in the list of jobs, like an instance that was killed", fleet.self(), failure);
             return null;
         });

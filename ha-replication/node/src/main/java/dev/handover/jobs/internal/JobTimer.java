@@ -47,11 +47,11 @@ public final class JobTimer implements Registration {
     }
 
     private synchronized void set(long nanos) {
-        if (!closed && !isImminent) {
+        if (!closed && !isImminent && lateness().isZero()) { // a check that waits keeps its place in the queue
             alarm.close();
             long own = ++generation;
             isImminent = nanos <= 0;
-            dueNanos = environment.nanoTime() + (isImminent ? -lateness().toNanos() : nanos);
+            dueNanos = environment.nanoTime() + Math.max(0, nanos);
             alarm = alarms.after(Math.max(0, nanos), () -> check(own));
         }
     }

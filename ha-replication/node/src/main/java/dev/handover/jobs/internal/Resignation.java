@@ -6,7 +6,6 @@ import dev.handover.leadership.Leadership;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupLeadership;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +16,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,13 +41,16 @@ final class Resignation {
     private static final Duration MEMORY = Duration.ofHours(6);
 
     private static final int MOST_DOUBLINGS = 5;
+    private static final String STILL_RUNS =
+            "a method under its name still runs. Jobs with names of their own move separately";
 
     private enum Cause {
         FAILS(120, "keeps failing on this instance. Its exceptions are in the log"),
         STARVES(
                 10,
                 "is due and gets no thread. A thread dump shows what occupies them. Give that work a time limit,"
-                        + " or add threads (spring.task.scheduling.pool.size, or the executor of @Async)"),
+                        + " or add threads (spring.task.scheduling.pool.size)"),
+        QUEUES(10, "gets no thread of its @Async executor for several ticks. Add threads, or limit their work"),
         UNSCHEDULED(5, "is not scheduled on this instance");
 
         /** How long the instance leads before it gives up for the second time. */
@@ -71,6 +74,7 @@ final class Resignation {
     private final CallGate gate = new CallGate();
 
     private final @Nullable JobFleet fleet;
+    private final @Nullable FreeThreads threads;
     private final Supplier<JobCatalog> catalog;
     private final Environment environment;
     private final List<JobLeadership> names = new CopyOnWriteArrayList<>();
@@ -89,9 +93,14 @@ final class Resignation {
     private volatile long transferredNanos;
     private volatile long warnedNanos;
 
-    Resignation(JobLeadership leadership, @Nullable JobFleet fleet, Supplier<JobCatalog> catalog) {
+    Resignation(
+            JobLeadership leadership,
+            @Nullable JobFleet fleet,
+            @Nullable FreeThreads threads,
+            Supplier<JobCatalog> catalog) {
         this.leadership = leadership;
         this.fleet = fleet;
+        this.threads = threads;
         this.catalog = catalog;
         environment = leadership.environment();
         gate.onIdle(this::resignIfIdle);
@@ -127,18 +136,33 @@ final class Resignation {
                 && (schedules.isEmpty() || names.size() > 1 ? leadership.leading() != null : leadership.leads());
         Reason reason = leads ? reason() : null;
         String obstacle = reason == null ? null : obstacle(reason);
-        pending = reason != null && obstacle == null && hasLedLongEnough(reason) ? reason : null;
-        resignIfIdle();
-        if (reason != null && (obstacle != null || pending != null) && hasPassed(warnedNanos, WARNING_PERIOD)) {
+        pending = null;
+        if (reason != null && obstacle == null && hasLedLongEnough(reason)) {
+            obstacle = move(reason);
+        }
+        if (obstacle != null && hasPassed(warnedNanos, WARNING_PERIOD)) {
             warnedNanos = environment.nanoTime();
-            LOG.warn(
-                    "{}. It stays here, because {}",
-                    reason,
-                    obstacle != null
-                            ? obstacle
-                            : "a method under its name still runs. Jobs with names of their own move separately");
+            LOG.warn("{}. It stays here, because {}", reason, obstacle);
         }
         return leads;
+    }
+
+    /** Takes the next step of a move. Returns what keeps the job here; null if nothing does. */
+    private @Nullable String move(Reason reason) {
+        List<String> successors = successors(reason);
+        if (reason.cause != Cause.STARVES || threads == null || successors == null) {
+            pending = reason;
+            resignIfIdle();
+            return pending == null ? null : STILL_RUNS;
+        } else if (!gate.isIdle()) {
+            return STILL_RUNS;
+        }
+        List<String> free = threads.among(successors, reason.job);
+        if (free != null && !free.isEmpty() && gate.tryClose()) {
+            threads.moved();
+            environment.timers().execute(() -> resign(reason, free::contains));
+        }
+        return free != null && free.isEmpty() ? "no other instance has a free thread" : null;
     }
 
     private @Nullable Reason reason() {
@@ -150,9 +174,10 @@ final class Resignation {
             }
         }
         for (ScheduledRuns runs : schedules) {
-            if (runs.starvedFor().compareTo(LONGEST_STARVATION) >= 0
-                    || runs.job().queuedFor().compareTo(LONGEST_STARVATION) >= 0) {
+            if (runs.starvedFor().compareTo(LONGEST_STARVATION) >= 0) {
                 return new Reason(runs.job().id(), Cause.STARVES);
+            } else if (runs.job().queuedFor().compareTo(LONGEST_STARVATION) >= 0) {
+                return new Reason(runs.job().id(), Cause.QUEUES);
             }
         }
         return schedules.stream()
@@ -167,11 +192,15 @@ final class Resignation {
     private Set<String> lacking() {
         Set<String> jobs = new TreeSet<>(dropped);
         if (leadership.ledFor().compareTo(LONGEST_START) >= 0) {
-            catalog.get().entries().forEach((id, entry) -> {
-                if (entry.job().leadership().equals(leadership.name()) && !entry.isScheduledBy(leadership.self())) {
-                    jobs.add(id);
-                }
-            });
+            String name = leadership.name(); // the ids are NAME and NAME/METHOD
+            catalog.get()
+                    .entries()
+                    .subMap(name, name + "/" + Character.MAX_VALUE)
+                    .forEach((id, entry) -> {
+                        if (entry.job().leadership().equals(name) && !entry.isScheduledBy(leadership.self())) {
+                            jobs.add(id);
+                        }
+                    });
         }
         return jobs;
     }
@@ -226,11 +255,11 @@ final class Resignation {
         Reason reason = pending;
         if (reason != null && gate.tryClose()) {
             pending = null;
-            environment.timers().execute(() -> resign(reason));
+            environment.timers().execute(() -> resign(reason, any -> true));
         }
     }
 
-    private void resign(Reason reason) {
+    private void resign(Reason reason, Predicate<String> canBegin) {
         if (leadership.isSuspended()
                 || !(leadership.source().current() instanceof Leadership.Leading)
                 || !reason.equals(reason())) {
@@ -240,12 +269,15 @@ final class Resignation {
         transfers = recentTransfers() + 1;
         transferredNanos = environment.nanoTime();
         CompletableFuture<?> transfer = forAllNames(JobLeadership::release)
-                .thenComposeAsync(all -> transfer(reason, all), environment.timers());
+                .thenComposeAsync(all -> transfer(reason, canBegin, all), environment.timers());
         environment
                 .timers()
                 .orTimeout(transfer, LONGEST_TRANSFER.toNanos(), TimeUnit.NANOSECONDS)
                 .whenComplete((done, failure) -> {
                     reopen();
+                    if (threads != null && reason.cause == Cause.STARVES) {
+                        threads.moved();
+                    }
                     if (failure != null) {
                         LOG.warn(
                                 "{}. Its transfer has failed, and is tried again later: {}",
@@ -258,20 +290,21 @@ final class Resignation {
                 });
     }
 
-    private CompletableFuture<?> transfer(Reason reason, boolean isStored) {
+    private CompletableFuture<?> transfer(Reason reason, Predicate<String> canBegin, boolean isStored) {
         if (!isStored) { // the successor would take the last run for lost
             throw new TransferRefusedException("the configuration store has not recorded the last run");
         }
         List<String> successors = successors(reason);
         if (fleet == null || successors == null) {
             return leadership.source().handOver(reason.toString());
-        } else if (successors.isEmpty()) {
-            throw new TransferRefusedException("no other instance can take it");
         }
-        // Any but the preferred one would pass the leadership on, in the middle of a run.
+        // Any but the preferred one would pass the leadership on.
         return fleet.transfer(
                 leadership.source(),
-                Collections.max(successors, Comparator.comparingInt(other -> fleet.rank(leadership.source(), other))));
+                successors.stream()
+                        .filter(canBegin)
+                        .max(Comparator.comparingInt(other -> fleet.rank(leadership.source(), other)))
+                        .orElseThrow(() -> new TransferRefusedException("no other instance can take it")));
     }
 
     /**

@@ -313,6 +313,7 @@ final class ScheduledRuns implements DueRuns {
     /** Carries out the run that is due, if this instance leads, and returns when the method has returned. */
     private void check() {
         Leadership.Leading leading = leadership.leading();
+        controls.hasThread(leadership.self(), leading != null);
         synchronized (this) {
             observe(leading);
             isHeldUp = state instanceof Claiming || (state instanceof Waiting waiting && waiting.term.isDue());

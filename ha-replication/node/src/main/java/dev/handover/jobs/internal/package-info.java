@@ -16,8 +16,8 @@
  * <li>The method is called with a {@code Tick}, or by the application. {@code Job} admits both, one at a time, applies
  *     the time limit, and adds the result to its {@code RunHistory}.
  * <li>The {@code RunPolicy} decides what follows: {@code AtMostOnce} or {@code AtLeastOnce}.
- * <li>{@code Resignation} transfers the election if this leader cannot do its jobs. At a stop, {@code
- *     JobLeadership.suspend} lets the calls end first.
+ * <li>{@code Resignation} transfers the election if this leader cannot do its jobs. {@code FreeThreads} finds an
+ *     instance for a job that waits for a thread. At a stop, {@code JobLeadership.suspend} lets the calls end first.
  * </ol>
  *
  * <p>For plain Java, {@code NodeJobs} has the threads, and {@code TaskCall} calls the task. In the Spring Boot starter,

@@ -60,7 +60,8 @@ class JobRecordsTest {
                     TIME,
                     new JobAction(text(), TIME),
                     null,
-                    i));
+                    i,
+                    random.nextBoolean() ? ThreadSearch.NONE : new ThreadSearch("1f", List.of("b"))));
         }
         return catalog;
     }
