@@ -48,6 +48,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -194,6 +195,36 @@ class JobLifecycleTest {
                         assertThat(context.getBean(HaNode.class).groups()).isEmpty();
                         context.getBean(Weekly.class).clean();
                         assertThat(events.seen).containsExactly("cleaned");
+                    });
+        }
+    }
+
+    static class Switched {
+        @Autowired
+        Events events;
+
+        @LeaderOnly("mails")
+        @Scheduled(cron = "${mails.cron:-}")
+        public void send() {
+            events.seen.add("sent");
+        }
+    }
+
+    @Test
+    void shouldRunAJobWhoseBeanIsCreatedAgainWithItsScheduleSwitchedOn() {
+        try (InMemoryNetwork network = new InMemoryNetwork()) {
+            new ApplicationContextRunner()
+                    .withConfiguration(AutoConfigurations.of(
+                            HandoverAutoConfiguration.class, HandoverMethodsAutoConfiguration.class))
+                    .withPropertyValues("handover.store=database", "spring.application.name=shop")
+                    .withUserConfiguration(Database.class, Scheduling.class, Switched.class)
+                    .withBean(Transport.class, network::transport)
+                    .withBean(Events.class, () -> events)
+                    .run(context -> {
+                        assertThat(context.getBean(HaNode.class).groups()).isEmpty();
+                        TestPropertyValues.of("mails.cron=* * * * * *").applyTo(context);
+                        context.getAutowireCapableBeanFactory().createBean(Switched.class);
+                        Await.until("a run", () -> events.seen.contains("sent"));
                     });
         }
     }

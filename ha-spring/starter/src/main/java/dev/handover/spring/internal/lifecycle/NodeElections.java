@@ -142,6 +142,13 @@ public final class NodeElections implements ApplicationListener<HandoverLifecycl
         }
     }
 
+    /** Joins an election that was left to others, because this instance now schedules one of its jobs. */
+    public synchronized void joinForSchedule(String name) {
+        if (dormant.contains(name)) {
+            joinForCall(name);
+        }
+    }
+
     /**
      * Leaves an election or a group to other instances, because this one does not schedule its jobs.
      *

@@ -10,6 +10,7 @@ import dev.handover.jobs.internal.JobTimer;
 import dev.handover.jobs.internal.Schedule;
 import dev.handover.logging.Loggers;
 import dev.handover.spring.internal.lifecycle.InstanceColour;
+import dev.handover.spring.internal.lifecycle.NodeElections;
 import dev.handover.spring.internal.methods.CatchUpRule;
 import dev.handover.spring.internal.methods.JobMethod;
 import dev.handover.spring.internal.methods.LeaderOnlyInterceptor;
@@ -169,9 +170,13 @@ final class JobTask extends CompletableFuture<@Nullable Void> implements Schedul
                 startNanos,
                 () -> counts.count(leadership.name(), job.name(), false));
 
+        NodeElections elections = beans.getBeanProvider(NodeElections.class).getIfAvailable();
         return () -> {
             if (isDone()) {
                 return;
+            }
+            if (elections != null) {
+                elections.joinForSchedule(leadership.name()); // a refresh can switch a schedule on
             }
             JobEngine.Scheduled scheduled = leadership.engine().schedule(job, plan, runner);
             runs.add(scheduled);
