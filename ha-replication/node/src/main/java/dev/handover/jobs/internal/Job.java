@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
@@ -77,7 +78,7 @@ public final class Job {
     private final Environment environment;
     private final List<DueRuns> schedules = new CopyOnWriteArrayList<>();
     private final @Nullable Duration timeLimit;
-    private volatile String version = "";
+    private volatile Supplier<String> version = () -> "";
     // Guarded by this:
     /** The calls that have their turn. */
     private final List<Turn> turns = new ArrayList<>();
@@ -124,7 +125,7 @@ public final class Job {
     }
 
     String version() {
-        return version;
+        return RecordText.firstLine(version.get());
     }
 
     boolean isExclusive() {
@@ -376,7 +377,7 @@ public final class Job {
                     failed++;
                     ownFailures += tick == null ? 0 : 1;
                 }
-                history = history.with(new RunResult(start, leadership.self(), version, duration, outcome, error))
+                history = history.with(new RunResult(start, leadership.self(), version(), duration, outcome, error))
                         .with(new LastRun(history.last().start(), success, duration));
                 return true;
             }
@@ -385,8 +386,8 @@ public final class Job {
 
     // ---- schedules
 
-    synchronized void add(DueRuns runs, String applicationVersion) {
-        version = RecordText.firstLine(applicationVersion);
+    synchronized void add(DueRuns runs, Supplier<String> applicationVersion) {
+        version = applicationVersion;
         if (schedules.isEmpty()) {
             leadership.add(this);
         }
@@ -451,7 +452,7 @@ public final class Job {
     }
 
     void record(Instant due, RunResult.Outcome outcome, String error) {
-        record(new RunResult(due, leadership.self(), version, Duration.ZERO, outcome, error));
+        record(new RunResult(due, leadership.self(), version(), Duration.ZERO, outcome, error));
     }
 
     synchronized void record(RunResult result) {

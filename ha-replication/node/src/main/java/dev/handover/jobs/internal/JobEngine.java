@@ -49,12 +49,14 @@ public final class JobEngine implements Registration {
     private final List<ScheduledRuns> schedules = new CopyOnWriteArrayList<>();
     /** Closed schedules whose last run or write may still be under way. */
     private final List<ScheduledRuns> ending = new CopyOnWriteArrayList<>();
+
+    private volatile String defaultVersion = "";
+
     // Guarded by this:
     private final Map<Object, Resignation> elections = new LinkedHashMap<>();
     private @Nullable JobCatalog seen;
     private Registration watch = () -> {};
     private @Nullable CompletableFuture<Boolean> supervision;
-    private String defaultVersion = "";
     private boolean closed;
 
     /** Creates the engine of an application without a node, which has no catalog. */
@@ -90,7 +92,7 @@ public final class JobEngine implements Registration {
     }
 
     /** Sets the version of the application, for a node that announces none. */
-    public synchronized void defaultVersion(String version) {
+    public void defaultVersion(String version) {
         defaultVersion = version;
     }
 
@@ -163,7 +165,7 @@ public final class JobEngine implements Registration {
             if (closed) {
                 throw new ReplicaClosedException(id + " cannot be scheduled, because this instance has stopped");
             }
-            job.add(runs, version());
+            job.add(runs, this::version);
             schedules.add(runs);
             election(job.leadership()).add(runs);
             list(job, End.CANCELLED);

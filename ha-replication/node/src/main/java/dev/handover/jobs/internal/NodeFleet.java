@@ -55,7 +55,7 @@ final class NodeFleet implements JobFleet {
 
     @Override
     public String version() {
-        return port.version();
+        return port.version().isEmpty() ? NodeColours.of(node).version() : port.version();
     }
 
     @Override

@@ -8,8 +8,10 @@ import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupLeadership;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.internal.NodeColours;
 import dev.handover.replication.internal.NodeEnvironments;
 import dev.handover.replication.internal.NodeJobPorts;
+import dev.handover.replication.internal.values.ColourClaims;
 import dev.handover.replication.internal.values.JobPort;
 import java.time.Duration;
 import java.util.Collections;
@@ -93,9 +95,12 @@ public final class NodeJobs implements JobPort.Attachment {
                 throw new IllegalStateException("node " + node.id() + " already has a job '" + plan.key()
                         + "'; close its registration first, or choose another name");
             }
+            GroupId group = source.log().group();
+            ColourClaims colours = NodeColours.of(node);
+            colours.declareJob(group);
             Job job = new Job(plan.key(), name.leadership, true, timeLimit);
             JobRunner runner = new JobRunner(
-                    tick -> new TaskCall(job, tick).make(task, loader),
+                    tick -> new TaskCall(job, tick, failed -> colours.recordRun(group, failed)).make(task, loader),
                     (nanos, check) -> after(nanos, job, check),
                     records,
                     environment.nanoTime(),

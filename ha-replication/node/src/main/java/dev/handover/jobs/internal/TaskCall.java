@@ -6,6 +6,7 @@ import dev.handover.leadership.Leadership;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a job in plain Java, on the thread that has created it. */
@@ -20,10 +21,13 @@ public final class TaskCall {
 
     private final Job job;
     private final Tick tick;
+    private final Consumer<Boolean> report;
     private final Interruption interruption;
     private volatile boolean wasAskedToEnd;
 
-    public TaskCall(Job job, Tick tick) {
+    /** @param report gets whether the run has failed, unless a stop or the end of the leadership cuts it short */
+    public TaskCall(Job job, Tick tick, Consumer<Boolean> report) {
+        this.report = report;
         this.job = job;
         this.tick = tick;
         interruption = new Interruption(job.leadership().environment());
@@ -35,6 +39,7 @@ public final class TaskCall {
             interruption.end(true);
             return;
         }
+        run.whenTimedOut(() -> report.accept(true));
         ClassLoader before = Thread.currentThread().getContextClassLoader();
         Registration watched = watch(run.leading());
         Throwable failure = null;
@@ -51,8 +56,11 @@ public final class TaskCall {
         RefusedEpoch.noteIfCause(failure, run.leading().epoch());
         job.leadership().source().current(); // lets the source see a refusal of its token on this thread
         RefusedEpoch.forget();
-        if (run.end(failure, Job.Disturbance.of(interruption.hasHappened(), wasAskedToEnd))
-                == RunResult.Outcome.FAILED) {
+        RunResult.Outcome outcome = run.end(failure, Job.Disturbance.of(interruption.hasHappened(), wasAskedToEnd));
+        if (outcome == RunResult.Outcome.SUCCEEDED) {
+            report.accept(false);
+        } else if (outcome == RunResult.Outcome.FAILED) {
+            report.accept(true);
             throw new CompletionException(failure);
         }
     }

@@ -5,7 +5,9 @@ import dev.handover.Registration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -22,12 +24,24 @@ public final class ColourClaims {
 
     private final List<Claim> claims = new CopyOnWriteArrayList<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final Set<GroupId> jobs = new ConcurrentSkipListSet<>();
+
+    /** Takes the runs of jobs in plain Java, for the comparison of two versions. */
+    public interface RunReports {
+        /** Returns the version of the application; empty if it is unknown. */
+        String version();
+
+        void declare(String job);
+
+        void record(String job, boolean failed);
+    }
 
     /** The part of one service, until it is closed. */
     public final class Claim implements Registration {
         private final String service;
         private final Set<GroupId> named;
         private final boolean namesNone;
+        private volatile @Nullable RunReports reports;
         private volatile @Nullable String jobsWait = "the live colour is not known yet";
         private volatile String outage = "";
         private volatile boolean standIn;
@@ -37,6 +51,12 @@ public final class ColourClaims {
             this.service = service;
             this.named = Set.copyOf(named);
             this.namesNone = namesNone;
+        }
+
+        /** Sets where the jobs of this service are reported, including those that the node already has. */
+        public void reportRunsTo(RunReports target) {
+            reports = target;
+            jobs.forEach(ColourClaims.this::declareJob);
         }
 
         public boolean covers(GroupId group) {
@@ -87,6 +107,29 @@ public final class ColourClaims {
         Claim claim = new Claim(service, named, namesNone);
         claims.add(claim);
         return claim;
+    }
+
+    /** Declares the job of that name to its service, now or when that starts. */
+    public void declareJob(GroupId job) {
+        jobs.add(job);
+        reportsOf(job).ifPresent(reports -> reports.declare(job.value()));
+    }
+
+    public void recordRun(GroupId job, boolean failed) {
+        reportsOf(job).ifPresent(reports -> reports.record(job.value(), failed));
+    }
+
+    private Optional<RunReports> reportsOf(GroupId job) {
+        return Optional.ofNullable(ownerOf(job)).map(claim -> claim.reports);
+    }
+
+    /** Returns the version of the first service; empty if it is unknown. */
+    public String version() {
+        return claims.stream()
+                .min(ORDER)
+                .map(claim -> claim.reports)
+                .map(RunReports::version)
+                .orElse("");
     }
 
     private @Nullable Claim ownerOf(GroupId group) {

@@ -137,7 +137,8 @@ public final class JobProblems {
                         .filter(run -> run.outcome() == RunResult.Outcome.SUCCEEDED)
                         .findFirst()
                         .map(success -> success.version().equals(failingVersion)
-                                ? "It has succeeded in this version, so check its data and the services that it calls."
+                                ? "It has succeeded " + (failingVersion.isEmpty() ? "before" : "in this version")
+                                        + ", so check its data and the services that it calls."
                                 : "It last succeeded in version " + success.version()
                                         + ". Go back to that, or fix the cause.")
                         .orElse("Fix the cause, or go back if a release brought it.")
