@@ -697,6 +697,7 @@ public final class BlueGreen implements AutoCloseable {
                                     service,
                                     sorted.stream().map(ReplicatedLog::group).toList(),
                                     logs.isEmpty()));
+            instance.claim().reportRunsTo(new ScheduledRunReports(traffic, version));
             BlueGreen started = new BlueGreen(instance, this);
             started.start(tick);
             return started;

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ public final class TrafficMonitor {
     private volatile Begun begun;
     private volatile SignalCounters signals;
     private final EarlyLatencies early = new EarlyLatencies();
+    private volatile Consumer<String> runListener = job -> {};
 
     /** Creates a monitor with the monotonic clock of the node that it is used with. */
     public TrafficMonitor() {
@@ -45,6 +47,11 @@ public final class TrafficMonitor {
         origin = nanoTime.getAsLong();
         begun = new Begun(origin, 0, 0);
         signals = new SignalCounters(origin);
+    }
+
+    /** Adds a listener that gets the job of each recorded run. */
+    synchronized void onRun(Consumer<String> listener) {
+        runListener = runListener.andThen(listener);
     }
 
     /** Starts again with the clock of a node, unless it has that one already or the application has chosen one. */
@@ -169,6 +176,7 @@ public final class TrafficMonitor {
 
     /** Records the end of a run as the signal {@code job NAME}. It does not count as a request. */
     public void recordRun(String job, boolean failed) {
+        runListener.accept(job);
         signals.count(Signals.JOB + job, failed ? Outcomes.Kind.FAILED : Outcomes.Kind.SUCCEEDED);
     }
 
