@@ -22,6 +22,10 @@ public final class CronSchedule implements Schedule {
     private final ZoneId zone;
     private final boolean followsClock;
     private final boolean isFrequent;
+    /** A job that waits asks the same question at each check, and a search is slow. */
+    private volatile @Nullable Found last;
+
+    private record Found(Instant after, @Nullable Instant next) {}
 
     /**
      * @param expression six fields, beginning with the seconds
@@ -78,6 +82,15 @@ public final class CronSchedule implements Schedule {
 
     @Override
     public @Nullable Instant next(Instant after) {
+        Found found = last;
+        if (found == null || !found.after.equals(after)) {
+            found = new Found(after, search(after));
+            last = found;
+        }
+        return found.next;
+    }
+
+    private @Nullable Instant search(Instant after) {
         if (followsClock) {
             ZonedDateTime next = cron.apply(after.atZone(zone));
             return next == null ? null : next.toInstant();
