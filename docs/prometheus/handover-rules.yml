@@ -82,6 +82,14 @@ groups:
         annotations:
           summary: "{{ $labels.node }} sees a stand-in for the wanted version"
           remedy: "Start the wanted version, or keep the stand-in. See docs/operations/runbook.md#a-version-stands-in"
+      - alert: HandoverReleaseWorse
+        expr: handover_switch_worse == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.service }} {{ $labels.version }} on {{ $labels.colour }} is worse than the version before it"
+          remedy: "Release a fix, or go back with ha-admin switch --back. See docs/operations/runbook.md#a-release-is-worse"
       - alert: HandoverNodeSlow
         expr: handover_slow == 1
         for: 15m

@@ -35,6 +35,7 @@ final class ColourMeters {
         return List.of(
                 gauge(HandoverMeter.LIVE, ofRelease, view.service(), now -> now.live()
                         .equals(now.colour())),
+                gauge(HandoverMeter.WORSE, ofRelease, view.service(), ReleaseView::worse),
                 gauge(HandoverMeter.WAY_BACK, tags, view.service(), now -> !now.wayBack()
                         .isEmpty()));
     }

@@ -182,6 +182,14 @@ enum HandoverMeter {
             "service",
             "colour",
             "version"),
+    WORSE(
+            "handover.switch.worse",
+            "",
+            "1 if the release of this instance has turned out worse after its commit",
+            "node",
+            "service",
+            "colour",
+            "version"),
     WAY_BACK("handover.switch.way.back", "", "1 if an operator can go back to the previous version", "node", "service"),
     ARCHIVE_REACH("handover.archive.reach", "seconds", "how far back the group can be restored", "group", "node"),
     ARCHIVE_BEHIND(

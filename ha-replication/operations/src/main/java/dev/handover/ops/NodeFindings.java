@@ -132,6 +132,12 @@ final class NodeFindings {
                             "A version stands in for the wanted one of service " + name,
                             item.detail().lines().findFirst().orElse(""),
                             "Start the wanted version, or choose 'keep'.");
+                } else if (item.state().endsWith(OpsBlueGreen.IS_WORSE)) {
+                    add(
+                            level,
+                            "The release of service " + name + " is worse",
+                            item.detail().replace("\n", ". "),
+                            "Release a fix, or go back with 'ha-admin switch --service " + name + " --back'.");
                 } else {
                     add(
                             level,

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 record OpsBlueGreen(BlueGreen service, Function<String, SwitchPlan> plans) implements OpsService {
     static final String STANDS_IN = " stands in";
+    static final String IS_WORSE = " is live, and worse";
 
     @Override
     public OpsItem item() {
@@ -41,6 +42,16 @@ record OpsBlueGreen(BlueGreen service, Function<String, SwitchPlan> plans) imple
                     status.live() + STANDS_IN,
                     figures,
                     status.standIn() + "\n" + wayBack);
+        }
+        String regression = service.regression().orElse(null);
+        if (regression != null && !open) {
+            return new OpsItem(
+                    "services",
+                    service.service(),
+                    OpsLevel.WARN,
+                    status.live() + IS_WORSE,
+                    figures,
+                    regression + "\n" + wayBack);
         }
         String live = status.live() == null ? "not known yet" : status.live() + " is live";
         String state = open ? live + ", " + status.step() + " to " + status.to() : live;

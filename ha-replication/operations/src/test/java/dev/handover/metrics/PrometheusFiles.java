@@ -165,6 +165,14 @@ final class PrometheusFiles {
                         "{{ $labels.node }} sees a stand-in for the wanted version",
                         "Start the wanted version, or keep the stand-in. See docs/operations/runbook.md#a-version-stands-in"),
                 new Alert(
+                        "HandoverReleaseWorse",
+                        "A job, listener or route has turned out worse after the commit of a release.",
+                        name(HandoverMeter.WORSE) + " == 1",
+                        "1m",
+                        "warning",
+                        "{{ $labels.service }} {{ $labels.version }} on {{ $labels.colour }} is worse than the version before it",
+                        "Release a fix, or go back with ha-admin switch --back. See docs/operations/runbook.md#a-release-is-worse"),
+                new Alert(
                         "HandoverNodeSlow",
                         "A node counts as slow, compared with the others.",
                         name(HandoverMeter.SLOW) + " == 1",

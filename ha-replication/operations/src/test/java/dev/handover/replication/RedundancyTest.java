@@ -273,6 +273,7 @@ class RedundancyTest {
                                 "job.",
                                 "switch.live",
                                 "switch.way.back",
+                                "switch.worse",
                                 "sessions.")
                         .noneMatch(other -> name.startsWith("handover." + other)))
                 .filter(name -> !name.startsWith("handover.endpoint.") && !name.equals("handover.leader.only"))

@@ -143,7 +143,7 @@ class ReleaseYearTest {
         deploy(defect);
         BlueGreen asked = at(random.nextBoolean() ? wanted : idle);
         SwitchResult result = asked.switchTo(asked.plan(idle.colour())).join();
-        boolean passes = defect == Defect.NONE && fleet.hasTraffic;
+        boolean passes = defect == Defect.NONE; // also at night, when the old version is just as quiet
         assertThat(result.outcome())
                 .as("%s: %s", idle, result)
                 .isEqualTo(passes ? SwitchStep.COMMITTED : SwitchStep.ROLLED_BACK);

@@ -93,6 +93,7 @@ public final class BlueGreen implements AutoCloseable {
     private final Reconciler reconciler;
     private final BalancerCheck balancer;
     private final ReleaseViews views;
+    private final ReleaseWatch releaseWatch;
     private final List<Registration> watches = new ArrayList<>();
     /** The last one is in force. */
     private final Deque<Function<String, SwitchPlan>> plans = new ConcurrentLinkedDeque<>();
@@ -104,6 +105,7 @@ public final class BlueGreen implements AutoCloseable {
     private final SwitchStatus unknown;
     private volatile SwitchStatus status;
     private volatile SortedSet<String> colours = new TreeSet<>();
+    private volatile String regression = "";
     private boolean planFailed;
     private boolean ticking;
     private boolean again;
@@ -118,9 +120,11 @@ public final class BlueGreen implements AutoCloseable {
                 instance::now,
                 instance.loop()::execute);
         board = new ReportBoard(instance, this::tick);
-        conductor = new Conductor(instance, settings.analysis, board, settings.initiallyLive, this::tick);
+        SwitchAnalysis analysis = settings.analysis != null ? settings.analysis : settings.defaults;
+        conductor = new Conductor(instance, analysis, board, settings.initiallyLive, this::tick);
         balancer = new BalancerCheck(settings.balancerDelay, instance::now);
         awaited = new AwaitedSwitches(instance);
+        releaseWatch = new ReleaseWatch(instance, analysis);
         views = new ReleaseViews(instance);
         instance.claim().publishView(views::view);
         participant = new Participant(
@@ -159,6 +163,7 @@ public final class BlueGreen implements AutoCloseable {
             watches.add(instance.records().watch(SwitchRecord.name(instance.service()), stored -> instance.loop()
                     .execute(() -> conductor.seen(stored))));
             watches.add(new OperatorRequests(instance, this, conductor).watch());
+            watches.add(releaseWatch.watch());
         });
         instance.loop().every(tick.compareTo(LONGEST_TICK) < 0 ? tick : LONGEST_TICK, this::tick);
         instance.loop().execute(SwitchRehearsal::playOnce);
@@ -186,7 +191,8 @@ public final class BlueGreen implements AutoCloseable {
                     alignment.tick(record, evidence.reports(), conductor.caller());
                     liveWatch.tick(record, evidence);
                     reconcile(record, evidence);
-                    views.update(record, evidence, conductor.waitsFor());
+                    watchRelease(record, evidence);
+                    views.update(record, evidence, conductor.waitsFor(), !regression.isEmpty());
                 }
                 instance.claim().publish(whyJobsWait(record), liveWatch.outage());
                 notifyIfChanged(record == null ? unknown : statusOf(record, evidence));
@@ -197,6 +203,16 @@ public final class BlueGreen implements AutoCloseable {
         } finally {
             ticking = false;
         }
+    }
+
+    private void watchRelease(SwitchRecord record, Evidence evidence) {
+        releaseWatch.tick(record, evidence);
+        String found = releaseWatch.regression(record);
+        if (!found.isEmpty() && !found.equals(regression)) {
+            LOG.warn(
+                    "{} {}. To go back, run 'ha-admin switch --service {} --back'", instance.label(), found, service());
+        }
+        regression = found;
     }
 
     private void reconcile(SwitchRecord record, Evidence evidence) {
@@ -291,6 +307,14 @@ public final class BlueGreen implements AutoCloseable {
     /** Returns cause and remedy if the live colour has had no instance that can serve for some seconds. */
     public Optional<String> outage() {
         return Optional.of(liveWatch.outage()).filter(text -> !text.isEmpty());
+    }
+
+    /**
+     * Returns the release and the findings if work that the bake time could not judge, such as a nightly job, has turned
+     * out worse after the commit. Nothing goes back without {@link #rollBack}.
+     */
+    public Optional<String> regression() {
+        return Optional.of(regression).filter(text -> !text.isEmpty());
     }
 
     /** Returns the application's plan for a switch to that colour, see {@link Builder#plans}. */
@@ -511,7 +535,8 @@ public final class BlueGreen implements AutoCloseable {
         private boolean takeOver;
         private int autoSwitch;
         private TrafficMonitor traffic = new TrafficMonitor();
-        private SwitchAnalysis analysis = ThresholdAnalysis.defaults();
+        private @Nullable SwitchAnalysis analysis;
+        private DefaultAnalysis defaults = DefaultAnalysis.DEFAULTS;
         private @Nullable String initiallyLive;
         private Duration tick = Duration.ofMillis(50);
         private Duration standbyDelay = Duration.ofSeconds(1);
@@ -620,8 +645,27 @@ public final class BlueGreen implements AutoCloseable {
         }
 
         /**
-         * Sets how the new version is compared with the old one; default {@link ThresholdAnalysis#defaults}. Set it on
-         * every instance, because the instance that carries out the step uses its own.
+         * Sets how many requests and messages the default analysis needs for a commit. With 0, a version without any
+         * passes. By default, they are expected only if the old version had steady traffic.
+         */
+        public Builder minRequests(long number) {
+            if (number < 0) {
+                throw new IllegalArgumentException("minRequests " + number + " is below 0; raise it, or leave it out");
+            }
+            defaults = new DefaultAnalysis(number, defaults.slack());
+            return this;
+        }
+
+        /** Sets the difference of latencies that does not matter to the default analysis; default 0.5 ms. */
+        public Builder latencySlack(Duration value) {
+            within("latency slack", value, Duration.ZERO, Duration.ofDays(1));
+            defaults = new DefaultAnalysis(defaults.minRequests(), value);
+            return this;
+        }
+
+        /**
+         * Replaces the default analysis, which compares each signal with its own history. Refusals and the errors of
+         * single signals still count. Set it on every instance, because the one that carries out the step uses its own.
          */
         public Builder analysis(SwitchAnalysis value) {
             analysis = Objects.requireNonNull(value, "analysis");

@@ -178,6 +178,10 @@ final class Checks {
         for (InstanceReport report : evidence.reports().values()) {
             if (report.takesPartIn(current)) {
                 (report.colour().equals(current.to()) ? hanging : usual).addAll(report.overdue());
+                report.signals().before().keySet().stream()
+                        .filter(route ->
+                                report.signals().before(route).variation().isLongPoll())
+                        .forEach(usual::add);
             }
         }
         hanging.removeAll(usual);

@@ -23,6 +23,9 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
     private static final int COLD_OCTAVES = 2;
 
     Finding judge() {
+        if (analysis instanceof DefaultAnalysis settings && hasEarlierRelease()) {
+            return new Comparison(settings.thresholds(), current, evidence).judge();
+        }
         Duration baked = Duration.ofNanos(evidence.inStepNanos());
         Signals old = signals(current.from());
         Signals fresh = signals(current.to());
@@ -32,8 +35,7 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
         } catch (RuntimeException e) {
             whole = new Finding(Verdict.UNDECIDED, "the analysis threw " + e);
         }
-        double margin = analysis instanceof ThresholdAnalysis thresholds ? thresholds.errorMargin() : 0;
-        Finding parts = new SignalAnalysis(old, fresh, reported(), current.plan(), margin).judge(baked);
+        Finding parts = new SignalAnalysis(old, fresh, analysis).judge(current.plan(), baked, reported());
         if (parts.verdict() == Verdict.FAIL) {
             return new Finding(
                     Verdict.FAIL, (whole.verdict() == Verdict.FAIL ? whole.reason() + "; " : "") + parts.reason());
@@ -43,6 +45,26 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
         return new Finding(
                 whole.verdict() == Verdict.PASS ? parts.verdict() : Verdict.UNDECIDED,
                 whole.reason() + "; " + parts.reason());
+    }
+
+    private boolean hasEarlierRelease() {
+        return Stream.concat(reports(current.from()), reports(current.to()))
+                .anyMatch(report -> report.since() != null && report.signals().service() == null);
+    }
+
+    /** Returns whether requests were steady, and none has ended in the new version for a long time. */
+    boolean isStalled() {
+        Signals fresh = signals(current.to());
+        int latest = fresh.slices().keySet().stream()
+                .filter(Signals::isRequest)
+                .flatMap(route -> fresh.slices(route).stream())
+                .mapToInt(Slice::index)
+                .reduce(-1, Math::max);
+        Duration silent = reported()
+                .minusNanos((latest + 1) * Slice.nanosIn(current.plan().bakeTime()));
+        return fresh.service() != null
+                && silent.compareTo(Variation.LONG) >= 0
+                && signals(current.from()).requests().variation().isDueWithin(silent);
     }
 
     /** Returns the figures that are compared: the whole service first, and then each signal. */
@@ -132,7 +154,7 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
                 .filter(report -> report.takesPartIn(current) && report.colour().equals(colour));
     }
 
-    private Signals signals(String colour) {
+    Signals signals(String colour) {
         return reports(colour)
                 .map(InstanceReport::signals)
                 .reduce(Signals::plus)

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class EarlyLatencies {
     private static final int FIRST_STAGE = 64;
-    private static final int STAGES = 12;
+    static final int STAGES = 12;
     /** A process that has served that many requests gets no allowance. */
     static final long MATURE = (long) FIRST_STAGE << (STAGES - 1);
 

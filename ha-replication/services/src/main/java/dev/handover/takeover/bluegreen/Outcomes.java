@@ -30,6 +30,10 @@ record Outcomes(long succeeded, long redirected, long refused, long failed) {
         return succeeded + redirected;
     }
 
+    double errorRate() {
+        return failed == 0 ? 0 : (double) failed / admitted();
+    }
+
     Outcomes plus(Outcomes other) {
         return new Outcomes(
                 succeeded + other.succeeded,

@@ -10,6 +10,7 @@ import dev.handover.takeover.bluegreen.InstanceReport.Vitals;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -42,6 +43,7 @@ final class Participant {
     private Signals signals = Signals.NONE;
     private String notReady = InstanceReport.Standby.NOT_ASKED;
     private boolean wasLive;
+    private boolean live;
     private InstanceReport report;
     private String unfit = "it is starting";
     private @Nullable UUID switchId;
@@ -137,6 +139,10 @@ final class Participant {
         instance.traffic().tick();
         boolean isLive = record != null && record.live().equals(instance.colour());
         balancer.update(isLive, unfit.isEmpty() && !refuses && !drained);
+        if (isLive && !live) {
+            instance.traffic().becomeLive();
+        }
+        live = isLive;
         if (isLive) {
             wasLive = true;
             notReady = "";
@@ -153,6 +159,7 @@ final class Participant {
         if (current == null) {
             if (step != null) {
                 step = null;
+                instance.traffic().endBake();
                 signals = Signals.NONE;
                 hooks.cancel("the switch has ended");
             }
@@ -237,9 +244,11 @@ final class Participant {
             long settling = Math.min(
                     LONGEST_SETTLING.toNanos(), current.plan().bakeTime().toNanos() / 3);
             instance.traffic().mark(settling, current.plan().bakeTime().toNanos() / 2);
+        } else {
+            instance.traffic().endBake();
         }
         if (report.before() == null && current.step().compareTo(SwitchStep.GATE) > 0) {
-            overdue = instance.colour().equals(current.from()) ? overdueOperations(0) : List.of();
+            overdue = instance.colour().equals(current.from()) ? overdueOperations(0, false) : List.of();
             signals = current.trial() && instance.colour().equals(current.from())
                     ? instance.traffic().baseline()
                     : Signals.NONE;
@@ -358,7 +367,8 @@ final class Participant {
         if (report.since() == null || completes || now - refreshedNanos >= every) {
             bakedNanos = now - stepSinceNanos;
             if (instance.colour().equals(current.to())) {
-                overdue = overdueOperations(SEVERAL);
+                TrafficSample ended = instance.traffic().between(now - Variation.LONG.toNanos(), now, 0);
+                overdue = overdueOperations(SEVERAL, ended.timed() + ended.errors() == 0);
             }
             refreshedNanos = now;
             int open = openBreakers();
@@ -378,10 +388,16 @@ final class Participant {
         }
     }
 
-    private List<String> overdueOperations(int leastUnanswered) {
+    /** @param together whether the requests of all operations count together, because nothing is answered */
+    private List<String> overdueOperations(int leastUnanswered, boolean together) {
         try {
-            return instance.hooks().overdueRequests().entrySet().stream()
-                    .filter(operation -> operation.getValue() >= leastUnanswered)
+            Map<String, Integer> all = instance.hooks().overdueRequests();
+            int least = together
+                            && all.values().stream().mapToInt(Integer::intValue).sum() >= leastUnanswered
+                    ? 1
+                    : leastUnanswered;
+            return all.entrySet().stream()
+                    .filter(operation -> operation.getValue() >= least)
                     .map(operation -> operation.getKey().replace(',', ';')) // a report separates them by commas
                     .sorted()
                     .limit(MOST_OPERATIONS)

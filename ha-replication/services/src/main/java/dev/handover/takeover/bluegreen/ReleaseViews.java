@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /** Keeps the latest record and evidence, and derives the operators' view when it is requested. */
 final class ReleaseViews {
     /** @param baking the last evidence of the bake time, because instances withdraw their signals after a switch */
-    private record Latest(SwitchRecord record, Evidence evidence, String waitsFor, @Nullable Evidence baking) {}
+    private record Latest(
+            SwitchRecord record, Evidence evidence, String waitsFor, @Nullable Evidence baking, boolean worse) {}
 
     private final Instance instance;
     private volatile @Nullable Latest latest;
@@ -19,7 +20,7 @@ final class ReleaseViews {
     }
 
     /** Called on the loop. */
-    void update(SwitchRecord record, Evidence evidence, String waitsFor) {
+    void update(SwitchRecord record, Evidence evidence, String waitsFor, boolean worse) {
         Switching open = record.open();
         Latest before = latest;
         Evidence kept = before == null ? null : before.baking();
@@ -27,7 +28,7 @@ final class ReleaseViews {
                 && (open.step() == SwitchStep.BAKE || open.step() == SwitchStep.ROLL_BACK)
                 && evidence.reports().values().stream()
                         .anyMatch(report -> report.colour().equals(open.to()) && report.since() != null);
-        latest = new Latest(record, evidence, waitsFor, hasSignals ? evidence : kept);
+        latest = new Latest(record, evidence, waitsFor, hasSignals ? evidence : kept, worse);
     }
 
     /** Returns null before the first update. Any thread. */
@@ -49,6 +50,7 @@ final class ReleaseViews {
                         .toList(),
                 way.isOpen() ? way.colour() + " " + Release.nameOf(way.version()) : "",
                 way.obstacle(),
+                now.worse() && record.versions().wanted().includes(instance.colour(), instance.version()),
                 record.last() == null ? null : progress(record.last(), now),
                 record.history().stream()
                         .map(line -> new ReleaseView.Step(

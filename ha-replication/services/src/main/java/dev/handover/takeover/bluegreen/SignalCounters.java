@@ -2,14 +2,10 @@ package dev.handover.takeover.bluegreen;
 
 import dev.handover.takeover.bluegreen.Signals.Baseline;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -21,111 +17,41 @@ final class SignalCounters {
     static final int MOST_JOBS = 100;
     private static final int LONGEST_NAME = 100;
 
-    private static final long PERIOD = Duration.ofSeconds(2).toNanos();
-    private static final long MINUTE = Duration.ofMinutes(1).toNanos();
-    /** Number of outcomes that a rare signal keeps, however old they are. */
-    private static final int KEPT = 100;
-    /** After that many failures in a row, earlier successes no longer describe the old version. */
-    private static final int BROKEN = 3;
+    /** Length of a slice outside the bake time. */
+    private static final long PERIOD = Duration.ofSeconds(10).toNanos();
 
-    private final Map<String, Counter> counters = new ConcurrentHashMap<>();
-    private final Counter others = new Counter();
+    private final Map<String, SignalHistory> counters = new ConcurrentHashMap<>();
+    private final SignalHistory others;
+    private final SignalHistory requests;
     private volatile int routes;
     private volatile int jobs;
     private long closedNanos;
-
-    private record Period(long endNanos, Outcomes outcomes) {}
+    private long originNanos;
+    private long liveNanos;
+    private long sliceNanos = PERIOD;
 
     SignalCounters(long now) {
         closedNanos = now;
+        originNanos = now;
+        liveNanos = now;
+        others = new SignalHistory(now);
+        requests = new SignalHistory(now);
         counters.put(Signals.OTHERS, others);
-        counters.put(Signals.UNROUTED, new Counter());
+        counters.put(Signals.UNROUTED, new SignalHistory(now));
     }
 
-    private static final class Counter {
-        final AtomicLongArray counts = new AtomicLongArray(4);
-        /** Periods with outcomes, the newest first. */
-        final Deque<Period> periods = new ArrayDeque<>();
-
-        Outcomes closed = Outcomes.NONE;
-        Outcomes marked = Outcomes.NONE;
-        long kept;
-
-        Outcomes total() {
-            return new Outcomes(counts.get(0), counts.get(1), counts.get(2), counts.get(3));
-        }
-
-        void close(long now) {
-            Outcomes added = total().minus(closed);
-            if (added.all() > 0) {
-                periods.addFirst(new Period(now, added));
-                closed = closed.plus(added);
-                kept += added.all();
-            }
-            while (kept > KEPT
-                    && now - periods.getLast().endNanos >= MINUTE
-                    && kept - periods.getLast().outcomes.all() >= KEPT) {
-                kept -= periods.removeLast().outcomes.all();
-            }
-        }
-
-        /** @param active the parts of the minute in which any request was served */
-        Baseline baseline(long now, int active) {
-            Outcomes minute = Outcomes.NONE;
-            Outcomes latest = Outcomes.NONE;
-            int activity = 0;
-            long[] refusals = new long[6];
-            long[] successes = new long[6];
-            long[] redirects = new long[6];
-            for (Period period : periods) {
-                long age = Math.max(0, now - period.endNanos);
-                if (age < MINUTE) {
-                    minute = minute.plus(period.outcomes);
-                    int part = (int) (6 * age / MINUTE);
-                    refusals[part] += period.outcomes.refused();
-                    successes[part] += period.outcomes.succeeded();
-                    redirects[part] += period.outcomes.redirected();
-                    activity |= period.outcomes.served() == 0 ? 0 : 1 << part;
-                }
-                if (latest.served() > 0 || latest.failed() < BROKEN) {
-                    latest = latest.plus(period.outcomes);
-                }
-            }
-            Arrays.sort(refusals); // a crawler's burst must not excuse the refusals of the new version
-            long usual = Math.min(minute.refused(), 6 * (refusals[2] + 1));
-            return new Baseline(
-                    new Outcomes(
-                            withoutBurst(successes, active), withoutBurst(redirects, active), usual, minute.failed()),
-                    latest,
-                    activity);
-        }
-    }
-
-    /** Returns the sum of the parts of a minute. The new version is not expected to get a burst again. */
-    private static long withoutBurst(long[] parts, int active) {
-        long[] used = IntStream.range(0, parts.length)
-                .filter(part -> (active & (1 << part)) != 0)
-                .mapToLong(part -> parts[part])
-                .sorted()
-                .toArray();
-        long sum = Arrays.stream(parts).sum();
-        boolean hasBurst = used.length >= 4 && sum > 1.5 * used[(used.length - 1) / 2] * used.length;
-        return hasBurst ? used[1] * used.length : sum;
-    }
-
-    void count(String signal, Outcomes.Kind kind) {
+    /** @param age number of requests that the process has served */
+    void count(String signal, Outcomes.Kind kind, int bucket, long age, long now) {
         String name = shortened(signal);
-        Counter counter = counters.get(name);
+        SignalHistory counter = counters.get(name);
         if (counter == null) {
             counter = hasRoomFor(name) ? add(name) : others;
         }
-        counter.counts.incrementAndGet(
-                switch (kind) {
-                    case SUCCEEDED -> 0;
-                    case REDIRECTED -> 1;
-                    case REFUSED -> 2;
-                    case FAILED -> 3;
-                });
+        boolean isRequest = Signals.isRequest(name);
+        counter.count(kind, bucket, isRequest ? age : EarlyLatencies.MATURE, now);
+        if (isRequest) {
+            requests.count(kind, bucket, EarlyLatencies.MATURE, now);
+        }
     }
 
     void declare(String signal) {
@@ -142,8 +68,8 @@ final class SignalCounters {
         return Signals.isJob(name) ? jobs < MOST_JOBS : routes < MOST_ROUTES;
     }
 
-    private synchronized Counter add(String name) {
-        if (hasRoomFor(name) && counters.putIfAbsent(name, new Counter()) == null) {
+    private synchronized SignalHistory add(String name) {
+        if (hasRoomFor(name) && counters.putIfAbsent(name, new SignalHistory(liveNanos)) == null) {
             if (Signals.isJob(name)) {
                 jobs++;
             } else {
@@ -153,49 +79,87 @@ final class SignalCounters {
         return counters.getOrDefault(name, others);
     }
 
-    /** Gives the latest outcomes their time. Must be called about once a second. */
+    /** Ends the slice if it is due. Must be called about once a second. */
     synchronized void tick(long now) {
-        if (now - closedNanos >= PERIOD) {
-            closedNanos = now;
-            counters.values().forEach(counter -> counter.close(now));
+        if (index(now) != index(closedNanos)) {
+            close(now);
         }
+    }
+
+    private int index(long nanos) {
+        return (int) Math.min(Integer.MAX_VALUE, Math.max(0, nanos - originNanos) / sliceNanos);
+    }
+
+    private void close(long now) {
+        counters.values().forEach(counter -> counter.close(closedNanos, now));
+        requests.close(closedNanos, now);
+        closedNanos = now;
+    }
+
+    synchronized void becomeLive(long now) {
+        liveNanos = now;
+        counters.values().forEach(counter -> counter.resume(now));
+        requests.resume(now);
     }
 
     synchronized Signals baseline(long now, long age, List<TrafficSample> early) {
+        close(now);
+        int active = requests.slicesInLastMinute(now);
         Map<String, Baseline> before = new TreeMap<>();
-        int active = 0;
-        for (Map.Entry<String, Counter> signal : counters.entrySet()) {
-            signal.getValue().close(now);
-            if (!Signals.isJob(signal.getKey()) && !Signals.isListener(signal.getKey())) {
-                active |= signal.getValue().baseline(now, 0).activity();
-            }
-        }
-        long span = 0;
-        for (Map.Entry<String, Counter> signal : counters.entrySet()) {
-            before.put(signal.getKey(), signal.getValue().baseline(now, active));
-            for (Period period : signal.getValue().periods) {
-                if (!Signals.isJob(signal.getKey())) {
-                    span = Math.max(span, Math.min(MINUTE, now - period.endNanos) + PERIOD);
-                }
-            }
-        }
+        counters.forEach((name, counter) -> before.put(name, counter.baseline(now, active)));
         before.values().removeIf(Baseline.NONE::equals);
-        return new Signals(before, span / 1_000_000, Map.of(), List.of(), age, early);
+        List<Integer> cold = IntStream.range(0, early.size())
+                .mapToObj(stage -> cold(stage, early.size() - 1))
+                .toList();
+        Signals.Service service =
+                new Signals.Service(requests.baseline(now, active).variation(), requests.isFailing(), cold);
+        return new Signals(before, SignalHistory.MINUTE.toMillis(), Map.of(), List.of(), age, early, Map.of(), service);
     }
 
-    /** Starts {@link #sinceMark} from 0 for those signals. */
-    synchronized void mark(Predicate<String> which) {
+    /** Compares two stages route by route, so that another mix of requests does not look like a warm-up. */
+    private int cold(int stage, int warm) {
+        double sum = 0;
+        long weights = 0;
+        for (SignalHistory counter : counters.values()) {
+            int weight = Math.min(counter.timedIn(stage), counter.timedIn(warm));
+            if (weight > 0) {
+                sum += weight * (counter.latencyIn(stage) - counter.latencyIn(warm));
+                weights += weight;
+            }
+        }
+        return (int) Math.max(0, Math.round(sum / Math.max(1, weights)));
+    }
+
+    /** Starts {@link #sinceMark} and {@link #slices} from 0 for those signals. */
+    synchronized void mark(Predicate<String> which, long now) {
+        close(now);
         counters.forEach((name, counter) -> {
             if (which.test(name)) {
-                counter.marked = counter.total();
+                counter.mark();
             }
         });
     }
 
+    synchronized void beginBake(Duration bakeTime, long now) {
+        originNanos = now;
+        sliceNanos = bakeTime.isZero() ? PERIOD : Slice.nanosIn(bakeTime);
+    }
+
+    synchronized void endBake() {
+        sliceNanos = PERIOD;
+    }
+
     synchronized Map<String, Outcomes> sinceMark() {
         Map<String, Outcomes> since = new TreeMap<>();
-        counters.forEach((name, counter) -> since.put(name, counter.total().minus(counter.marked)));
+        counters.forEach((name, counter) -> since.put(name, counter.sinceMark()));
         since.entrySet().removeIf(Signals::isUnusedRoute);
         return since;
+    }
+
+    synchronized Map<String, List<Slice>> slices() {
+        Map<String, List<Slice>> slices = new TreeMap<>();
+        counters.forEach((name, counter) -> slices.put(name, counter.slices(closedNanos, this::index)));
+        slices.values().removeIf(List::isEmpty);
+        return slices;
     }
 }

@@ -1,10 +1,13 @@
 package dev.handover.takeover.bluegreen;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What an instance reports about each route, listener and job during a switch.
@@ -15,6 +18,8 @@ import java.util.TreeSet;
  * @param ignored signals that the new version has changed on purpose; a final {@code *} matches any text
  * @param age number of requests that this process has served, as far as {@link EarlyLatencies} counts them
  * @param early latencies of the old process at each stage of its life
+ * @param slices the latest slices of the new version
+ * @param service null if an earlier release has reported, which has no slices
  */
 record Signals(
         Map<String, Baseline> before,
@@ -22,41 +27,84 @@ record Signals(
         Map<String, Outcomes> since,
         List<String> ignored,
         long age,
-        List<TrafficSample> early) {
-    static final Signals NONE = new Signals(Map.of(), 0, Map.of(), List.of(), 0, List.of());
+        List<TrafficSample> early,
+        Map<String, List<Slice>> slices,
+        @Nullable Service service) {
+    static final Signals NONE = new Signals(Map.of(), 0, Map.of(), List.of(), 0, List.of(), Map.of(), null);
+    static final String LISTENER = "listener ";
     static final String JOB = "job ";
     /** Requests that have reached no route, for example because a filter has answered. */
     static final String UNROUTED = "(no route)";
     /** Signals beyond the limit. */
     static final String OTHERS = "(others)";
 
+    /** Each decision looks every signal up many times. */
+    Signals {
+        before = new LinkedHashMap<>(before);
+        since = new LinkedHashMap<>(since);
+        slices = new LinkedHashMap<>(slices);
+    }
+
     /**
      * One signal before the switch.
      *
      * @param minute the last minute, without bursts
-     * @param latest at least that minute, and more for a signal that is rare
-     * @param activity one bit for each ten seconds of the minute in which a request was served
+     * @param latest the whole history
+     * @param activity one bit for each ten seconds of the minute with a success; only earlier releases read it
      */
-    record Baseline(Outcomes minute, Outcomes latest, int activity) {
-        static final Baseline NONE = new Baseline(Outcomes.NONE, Outcomes.NONE, 0);
+    record Baseline(Outcomes minute, Outcomes latest, int activity, Variation variation) {
+        static final Baseline NONE = new Baseline(Outcomes.NONE, Outcomes.NONE, 0, Variation.UNKNOWN);
 
         Baseline plus(Baseline other) {
-            return new Baseline(minute.plus(other.minute), latest.plus(other.latest), activity | other.activity);
+            return new Baseline(
+                    minute.plus(other.minute),
+                    latest.plus(other.latest),
+                    activity | other.activity,
+                    variation.plus(other.variation));
         }
+    }
+
+    /**
+     * All requests together before the switch.
+     *
+     * @param failing whether the last one failed, so that the switch may have begun in an outage
+     * @param cold for each of the {@link EarlyLatencies}' stages, by how many buckets they were slower than later
+     */
+    record Service(Variation variation, boolean failing, List<Integer> cold) {
+        static final Service NONE = new Service(Variation.UNKNOWN, false, List.of());
+
+        Service plus(Service other) {
+            return new Service(
+                    variation.plus(other.variation),
+                    failing || other.failing,
+                    cold.size() > other.cold.size() ? cold : other.cold);
+        }
+    }
+
+    Service requests() {
+        return service == null ? Service.NONE : service;
+    }
+
+    List<Slice> slices(String signal) {
+        return slices.getOrDefault(signal, List.of());
+    }
+
+    static boolean isRequest(String signal) {
+        return !isJob(signal) && !isListener(signal);
     }
 
     /** Listeners move at once, and requests when the balancer notices. So the mix of both changes in a switch. */
     static boolean isListener(String signal) {
-        return signal.startsWith("listener ");
+        return signal.startsWith(LISTENER);
     }
 
     static boolean isJob(String signal) {
         return signal.startsWith(JOB);
     }
 
-    /** A job is reported without a run, too, so that the result can name it. */
+    /** Jobs and listeners are reported without outcomes, too, which shows that the version has them. */
     static boolean isUnusedRoute(Map.Entry<String, Outcomes> signal) {
-        return signal.getValue().all() == 0 && !isJob(signal.getKey());
+        return signal.getValue().all() == 0 && isRequest(signal.getKey());
     }
 
     Outcomes since(String signal) {
@@ -67,10 +115,24 @@ record Signals(
         return before.getOrDefault(signal, Baseline.NONE);
     }
 
+    Baseline beforeAll(List<String> signals) {
+        return signals.size() == 1
+                ? before(signals.get(0))
+                : signals.stream().map(this::before).reduce(Baseline.NONE, Baseline::plus);
+    }
+
+    Outcomes sinceAll(List<String> signals) {
+        return signals.size() == 1
+                ? since(signals.get(0))
+                : signals.stream().map(this::since).reduce(Outcomes.NONE, Outcomes::plus);
+    }
+
     boolean ignores(String signal) {
-        return ignored.stream()
-                .anyMatch(one ->
-                        one.endsWith("*") ? signal.startsWith(one.substring(0, one.length() - 1)) : signal.equals(one));
+        return !ignored.isEmpty()
+                && ignored.stream()
+                        .anyMatch(one -> one.endsWith("*")
+                                ? signal.startsWith(one.substring(0, one.length() - 1))
+                                : signal.equals(one));
     }
 
     /** Adds another instance of the same version. The age is that of the oldest one. */
@@ -79,13 +141,18 @@ record Signals(
         other.before.forEach((signal, baseline) -> baselines.merge(signal, baseline, Baseline::plus));
         Map<String, Outcomes> outcomes = new TreeMap<>(since);
         other.since.forEach((signal, counts) -> outcomes.merge(signal, counts, Outcomes::plus));
+        Map<String, List<Slice>> both = new TreeMap<>(slices);
+        other.slices.forEach((signal, more) -> both.put(
+                signal, Stream.concat(slices(signal).stream(), more.stream()).toList()));
         return new Signals(
                 baselines,
                 Math.max(beforeMillis, other.beforeMillis),
                 outcomes,
                 ignored.isEmpty() ? other.ignored : ignored,
                 Math.max(age, other.age),
-                age > other.age ? early : other.early);
+                age > other.age ? early : other.early,
+                both,
+                service == null ? other.service : service.plus(other.requests()));
     }
 
     void encode(Fields into) {
@@ -94,11 +161,18 @@ record Signals(
         }
         into.put("signals.beforeMillis", beforeMillis).put("signals.age", age).putAll("signals.ignored", ignored);
         into.putAll("signals.early", early.stream().map(TrafficSample::encode).toList());
+        if (service != null) {
+            into.put("signals.variation", service.variation.encode())
+                    .put("signals.failing", service.failing)
+                    .putAll("signals.cold", service.cold);
+        }
         Set<String> names = new TreeSet<>(before.keySet());
         names.addAll(since.keySet());
         int number = 0;
         for (String name : names) {
             Baseline old = before(name);
+            into.put("variation." + number, before.containsKey(name) ? old.variation.encode() : null);
+            into.put("slices." + number, slices.containsKey(name) ? Slice.encode(slices(name)) : null);
             into.put(
                     "signal." + number++,
                     String.join(
@@ -117,6 +191,7 @@ record Signals(
         }
         Map<String, Baseline> before = new TreeMap<>();
         Map<String, Outcomes> since = new TreeMap<>();
+        Map<String, List<Slice>> slices = new TreeMap<>();
         for (String number : from.keys("signal.")) {
             String[] parts = from.text("signal." + number).split("\\|", 5);
             if (parts.length != 5) {
@@ -124,9 +199,15 @@ record Signals(
             }
             before.put(
                     parts[4],
-                    new Baseline(Outcomes.decode(parts[0]), Outcomes.decode(parts[1]), Integer.parseInt(parts[2])));
+                    new Baseline(
+                            Outcomes.decode(parts[0]),
+                            Outcomes.decode(parts[1]),
+                            Integer.parseInt(parts[2]),
+                            Variation.decode(from.text("variation." + number, ""))));
+            slices.put(parts[4], Slice.decode(from.text("slices." + number, "")));
             since.put(parts[4], Outcomes.decode(parts[3]));
         }
+        slices.values().removeIf(List::isEmpty);
         before.values().removeIf(Baseline.NONE::equals);
         since.entrySet().removeIf(Signals::isUnusedRoute);
         return new Signals(
@@ -135,6 +216,15 @@ record Signals(
                 since,
                 from.parts("signals.ignored"),
                 from.number("signals.age"),
-                from.parts("signals.early").stream().map(TrafficSample::decode).toList());
+                from.parts("signals.early").stream().map(TrafficSample::decode).toList(),
+                slices,
+                from.has("signals.variation")
+                        ? new Service(
+                                Variation.decode(from.text("signals.variation")),
+                                Boolean.parseBoolean(from.text("signals.failing")),
+                                from.parts("signals.cold").stream()
+                                        .map(Integer::valueOf)
+                                        .toList())
+                        : null);
     }
 }

@@ -192,13 +192,17 @@ final class SwitchCore {
                 return back("no longer ready: " + words(unready));
             }
             Duration baked = Duration.ofNanos(evidence.inStepNanos());
-            Finding finding = new Comparison(analysis, current, evidence).judge();
+            Comparison comparison = new Comparison(analysis, current, evidence);
+            Finding finding = comparison.judge();
             if (finding.verdict() == Verdict.FAIL) {
                 return back(finding.reason());
             }
             List<String> hanging = Checks.hanging(current, evidence);
             if (!hanging.isEmpty()) { // no failure yet, because a new long poll may still answer
                 finding = new Finding(Verdict.UNDECIDED, "requests get no answer: " + words(hanging));
+                if (comparison.isStalled()) {
+                    return back(finding.reason());
+                }
             }
             if (finding.verdict() == Verdict.PASS
                     && baked.compareTo(current.plan().bakeTime()) >= 0) {

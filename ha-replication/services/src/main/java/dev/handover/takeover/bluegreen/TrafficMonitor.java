@@ -1,7 +1,9 @@
 package dev.handover.takeover.bluegreen;
 
 import dev.handover.internal.Environment;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
@@ -29,7 +31,7 @@ public final class TrafficMonitor {
 
     private volatile LongSupplier nanoTime;
     private volatile long origin;
-    private final AtomicReferenceArray<@Nullable Slice> slices = new AtomicReferenceArray<>(KEPT);
+    private final AtomicReferenceArray<@Nullable Period> slices = new AtomicReferenceArray<>(KEPT);
     private volatile Begun begun;
     private volatile SignalCounters signals;
     private final EarlyLatencies early = new EarlyLatencies();
@@ -95,10 +97,10 @@ public final class TrafficMonitor {
         }
     }
 
-    private static final class Slice extends Counts {
+    private static final class Period extends Counts {
         final long number;
 
-        Slice(long number) {
+        Period(long number) {
             this.number = number;
         }
     }
@@ -149,7 +151,7 @@ public final class TrafficMonitor {
 
     /**
      * Records the end of a request or message, for the whole service and for a signal such as {@code listener mail}.
-     * Signals that begin with {@code listener} are not timed.
+     * Signals that begin with {@code listener} do not count for the latency of the whole service.
      */
     public void record(String signal, long nanos, boolean failed) {
         count(signal, nanos, failed ? Outcomes.Kind.FAILED : Outcomes.Kind.SUCCEEDED);
@@ -177,7 +179,8 @@ public final class TrafficMonitor {
     /** Records the end of a run as the signal {@code job NAME}. It does not count as a request. */
     public void recordRun(String job, boolean failed) {
         runListener.accept(job);
-        signals.count(Signals.JOB + job, failed ? Outcomes.Kind.FAILED : Outcomes.Kind.SUCCEEDED);
+        signals.count(
+                Signals.JOB + job, failed ? Outcomes.Kind.FAILED : Outcomes.Kind.SUCCEEDED, 0, 0, nanoTime.getAsLong());
     }
 
     /** Declares a job before its first run, so that the result of a switch names it if it did not run. */
@@ -185,18 +188,24 @@ public final class TrafficMonitor {
         signals.declare(Signals.JOB + job);
     }
 
+    /** Declares the signal {@code listener NAME}, so that a switch notices if it no longer gets its messages. */
+    public void declareListener(String listener) {
+        signals.declare(Signals.LISTENER + listener);
+    }
+
     private void count(String signal, long nanos, Outcomes.Kind kind) {
         long now = nanoTime.getAsLong();
         Begun marked = begun;
         boolean afterMark = now - nanos - marked.sinceNanos >= 0;
+        int latency = TrafficSample.bucket(nanos);
         if (afterMark) {
-            signals.count(signal, kind);
+            signals.count(signal, kind, latency, early.age(), now);
         }
         if (kind == Outcomes.Kind.REFUSED) {
             return;
         }
         boolean failed = kind == Outcomes.Kind.FAILED;
-        int bucket = failed || Signals.isListener(signal) ? NOT_TIMED : TrafficSample.bucket(nanos);
+        int bucket = failed || Signals.isListener(signal) ? NOT_TIMED : latency;
         if (afterMark) {
             marked.at(now - nanos).count(bucket, failed);
         }
@@ -205,9 +214,9 @@ public final class TrafficMonitor {
         }
         long number = number(now);
         int place = (int) (number % KEPT);
-        Slice slice = slices.get(place);
+        Period slice = slices.get(place);
         while (slice == null || slice.number < number) {
-            Slice fresh = new Slice(number);
+            Period fresh = new Period(number);
             slice = slices.compareAndSet(place, slice, fresh) ? fresh : slices.get(place);
         }
         slice.count(bucket, failed);
@@ -224,15 +233,25 @@ public final class TrafficMonitor {
         mark(settlingNanos, settlingNanos);
     }
 
-    /** @param halfNanos how long latencies are left out as soon as there are enough later ones */
+    /** @param halfNanos half of the bake time; its latencies are left out as soon as there are enough later ones */
     void mark(long settlingNanos, long halfNanos) {
         begun = new Begun(nanoTime.getAsLong(), settlingNanos, halfNanos);
-        signals.mark(signal -> !Signals.isJob(signal));
+        signals.mark(signal -> !Signals.isJob(signal), begun.sinceNanos);
+        signals.beginBake(Duration.ofNanos(2 * halfNanos), begun.sinceNanos);
+    }
+
+    void endBake() {
+        signals.endBake();
+    }
+
+    /** The time in which the colour was not live is no pause of its work. */
+    void becomeLive() {
+        signals.becomeLive(nanoTime.getAsLong());
     }
 
     /** Starts the count of runs from 0. A job can run as soon as its colour is live, before the bake time. */
     void markJobs() {
-        signals.mark(Signals::isJob);
+        signals.mark(Signals::isJob, nanoTime.getAsLong());
     }
 
     void tick() {
@@ -245,13 +264,16 @@ public final class TrafficMonitor {
 
     /** Returns the baseline with the outcomes since the marks. */
     Signals signalsSinceMark(Signals baseline, List<String> ignored) {
+        tick();
         return new Signals(
                 baseline.before(),
                 baseline.beforeMillis(),
                 signals.sinceMark(),
                 ignored,
                 early.age(),
-                baseline.early());
+                baseline.early(),
+                baseline.before().isEmpty() ? signals.slices() : Map.of(),
+                baseline.requests());
     }
 
     /** Returns the completed requests that began after the last {@link #mark}, or all without one. */
@@ -268,7 +290,7 @@ public final class TrafficMonitor {
         long first = Math.max(number(fromNanos), last - KEPT + 1);
         TrafficSample sum = TrafficSample.none();
         for (long number = first; number <= last; number++) {
-            Slice slice = slices.get((int) (number % KEPT));
+            Period slice = slices.get((int) (number % KEPT));
             if (slice != null && slice.number == number) {
                 sum = sum.plus(slice.sample(0));
             }

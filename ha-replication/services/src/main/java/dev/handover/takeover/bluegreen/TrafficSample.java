@@ -2,6 +2,8 @@ package dev.handover.takeover.bluegreen;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The requests to one version in a period. Latencies are counted in buckets that are a fifth wide (four to an octave of
@@ -16,6 +18,9 @@ import java.util.Arrays;
 public record TrafficSample(long requests, long errors, long[] latencies, int openBreakers) {
     static final int BUCKETS = 112; // the last bucket is above two minutes
     private static final int PER_OCTAVE = 4;
+    private static final List<Duration> EDGES = IntStream.range(0, BUCKETS)
+            .mapToObj(bucket -> Duration.ofNanos((long) (1000 * Math.pow(2, (double) bucket / PER_OCTAVE))))
+            .toList();
 
     /** Returns an empty sample. */
     public static TrafficSample none() {
@@ -43,8 +48,8 @@ public record TrafficSample(long requests, long errors, long[] latencies, int op
         return Duration.ZERO;
     }
 
-    private static Duration upperEdge(int bucket) {
-        return Duration.ofNanos((long) (1000 * Math.pow(2, (double) bucket / PER_OCTAVE)));
+    static Duration upperEdge(int bucket) {
+        return EDGES.get(Math.min(BUCKETS - 1, bucket));
     }
 
     /** Returns the number of requests with a latency. */
@@ -136,7 +141,7 @@ public record TrafficSample(long requests, long errors, long[] latencies, int op
                 + millis(latency(0.95)) + " ms, " + openBreakers + " breakers open";
     }
 
-    private static String millis(Duration duration) {
+    static String millis(Duration duration) {
         return String.valueOf(Math.round(duration.toNanos() / 10_000.0) / 100.0);
     }
 }

@@ -27,13 +27,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Seeded traffic of 200 routes, three jobs, a listener and a crawler, judged every second over all signals together.
+ * Seeded traffic of 200 routes, three jobs, a listener and a crawler, judged over all signals together.
  */
 @Tag(Tier.SLOW)
 class ComparisonTest {
     private static final List<String> ROUTES =
             IntStream.range(0, 200).mapToObj(route -> "GET /r" + route).toList();
     private static final long SECOND = 1_000_000_000;
+    /** Seconds. */
+    private static final int JUDGED_EVERY = Boolean.getBoolean("handover.test.long") ? 1 : 5;
+
     private static final Switching BAKE = new Switching(
             new UUID(0, 0),
             SwitchPlan.to("green"),
@@ -185,14 +188,14 @@ class ComparisonTest {
                     before = old.between(now.get() - 60 * SECOND, now.get(), 0);
                     baseline = old.baseline();
                     List.of(old, fresh).forEach(monitor -> monitor.mark(5 * SECOND, 30 * SECOND));
-                } else if (second > 0) {
+                } else if (second > 0 && second % JUDGED_EVERY == 0) {
                     SortedMap<NodeId, InstanceReport> reports = new TreeMap<>(Map.of(
                             NodeId.of("blue"),
                             report("blue", old, before, baseline, second),
                             NodeId.of("green"),
                             report("green", fresh, TrafficSample.none(), Signals.NONE, second)));
                     Finding finding = new Comparison(
-                                    ThresholdAnalysis.defaults(),
+                                    DefaultAnalysis.DEFAULTS,
                                     BAKE,
                                     new Evidence(
                                             NodeId.of("blue"),

@@ -164,6 +164,22 @@ class WholeInstanceTest {
         assertThat(result(result).reason()).contains(reason);
     }
 
+    @ParameterizedTest
+    @CsvSource({"false,ROLLED_BACK", "true,BAKE"})
+    void shouldRollBackSoonIfNothingIsAnsweredUnlessBothVersionsPoll(boolean polls, SwitchStep step) throws Exception {
+        service.startAll("b1", "g1");
+        for (int second = 0; second < 12; second++) {
+            pass(1);
+            one("b1").traffic.record(1000, false);
+        }
+        one("g1").overdue = Map.of("GET /a", 2, "GET /b", 1);
+        one("b1").overdue = polls ? one("g1").overdue : Map.of();
+        bake(Duration.ofMinutes(1));
+        pass(13);
+
+        assertThat(one("b1").blueGreen.status().step()).isEqualTo(step);
+    }
+
     @Test
     void shouldReportAndReplaceALiveColourThatRefusesTraffic() throws Exception {
         service.colourSettings = service.colourSettings.andThen(builder -> builder.takeOver(true));

@@ -69,7 +69,7 @@ final class ApplicationHooks implements BlueGreenHooks {
                 return reason;
             }
         }
-        return readiness.problem().or(traffic::hang);
+        return readiness.problem();
     }
 
     private boolean isReady() {

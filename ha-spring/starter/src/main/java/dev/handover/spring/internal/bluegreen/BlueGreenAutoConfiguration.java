@@ -9,7 +9,6 @@ import dev.handover.spring.internal.properties.InvalidPropertyException;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import dev.handover.takeover.bluegreen.SwitchAnalysis;
 import dev.handover.takeover.bluegreen.SwitchPlan;
-import dev.handover.takeover.bluegreen.ThresholdAnalysis;
 import dev.handover.takeover.bluegreen.TrafficMonitor;
 import java.util.Optional;
 import java.util.function.Function;
@@ -86,11 +85,11 @@ public final class BlueGreenAutoConfiguration {
                 .traffic(monitor)
                 .balancerDelay(settings.balancerDelay())
                 .hooks(start.hooks())
-                .analysis(analysis.getIfAvailable(() -> ThresholdAnalysis.defaults()
-                        .withMinRequests(settings.minRequests())
-                        .withSlack(settings.latencySlack())))
+                .latencySlack(settings.latencySlack())
                 .plans(plans.getIfAvailable(() -> settings::plan))
                 .takeOver(settings.takeOver());
+        analysis.ifAvailable(builder::analysis);
+        Optional.ofNullable(settings.minRequests()).ifPresent(builder::minRequests);
         Optional.ofNullable(settings.buildId()).ifPresent(builder::buildId);
         Optional.ofNullable(settings.ignoredSignals())
                 .ifPresent(names -> builder.ignoreSignals(names.toArray(String[]::new)));

@@ -2,7 +2,6 @@ package dev.handover.spring.internal.bluegreen;
 
 import dev.handover.takeover.bluegreen.TrafficMonitor;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -12,18 +11,12 @@ import org.jspecify.annotations.Nullable;
  * only at its next checks, so the old one stays in service for that long. Any thread.
  */
 public final class Traffic {
-    /** An instance hangs if several requests run, and none has ended for this long. */
-    private static final Duration HANG = Duration.ofSeconds(10);
-
-    private static final int SEVERAL = 3;
-
     private final TrafficMonitor monitor;
     private final long delayNanos;
     private final LongSupplier nanoTime;
     private final AtomicInteger running = new AtomicInteger();
     private final OverdueRequests overdue;
     private final RouteNames routes = new RouteNames();
-    private volatile long progressNanos;
     private volatile long retiredNanos;
     private volatile boolean live;
 
@@ -57,17 +50,6 @@ public final class Traffic {
         return !live && nanoTime.getAsLong() - retiredNanos >= 2 * delayNanos && running.get() == 0;
     }
 
-    /** Requests that never end are never recorded, so the comparison of versions would not see them. */
-    Optional<String> hang() {
-        int count = running.get();
-        return count >= SEVERAL
-                        && nanoTime.getAsLong() - progressNanos > HANG.toNanos()
-                        && overdue.byRoute().values().stream().anyMatch(unanswered -> unanswered > 0)
-                ? Optional.of(count + " requests are running, and none has ended for " + HANG.toSeconds()
-                        + " s. If they are long polls, make them asynchronous or flush their headers first")
-                : Optional.empty();
-    }
-
     OverdueRequests overdue() {
         return overdue;
     }
@@ -75,15 +57,11 @@ public final class Traffic {
     /** Counts a request until {@link #leave}, and returns the time of its beginning. */
     long enter() {
         long now = nanoTime.getAsLong();
-        if (running.get() < SEVERAL) {
-            progressNanos = now;
-        }
         running.incrementAndGet();
         return now;
     }
 
     void leave() {
-        progressNanos = nanoTime.getAsLong();
         running.decrementAndGet();
     }
 

@@ -101,6 +101,7 @@ public final class Consumers implements SmartInitializingSingleton, SmartLifecyc
             exempted.add(listener);
         } else if (!NativeDetector.inNativeImage()) { // which cannot create proxies
             broker.advise(container, new DeliveryAdvice(listener.name(), colour));
+            colour.declareListener(listener.name());
         }
         boolean followsColour = colour.isUsed() && !isExempt;
         if (!followsColour && (listener.leadership() == null || sources().runsEverywhere())) {

@@ -79,6 +79,11 @@ public final class InstanceColour implements SmartInitializingSingleton {
         }
     }
 
+    /** Lets a switch notice that a listener no longer gets its messages. */
+    public void declareListener(String listener) {
+        known.thenRun(() -> Optional.ofNullable(monitor).ifPresent(present -> present.declareListener(listener)));
+    }
+
     public void recordMessage(String listener, long nanos, boolean failed) {
         TrafficMonitor present = monitor;
         if (present != null) {

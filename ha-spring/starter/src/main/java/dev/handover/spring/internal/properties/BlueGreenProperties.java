@@ -18,8 +18,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param service Name of the service for operators. Default: handover.cluster, or else spring.application.name.
  * @param initiallyLive Live colour at the very first start of the service. Default: that of the first instance.
  * @param bakeTime How long the new version is compared with the old one before it is committed.
- * @param minRequests Requests that the new version must answer before it is committed. Use 0 for a service without
- *     HTTP requests.
+ * @param minRequests Requests that the new version must answer before it is committed. Default: one, if the old
+ *     version had steady traffic.
  * @param latencySlack Difference between the latencies of two versions that does not matter.
  * @param approveBefore Steps that wait for an operator's approval, such as 'switch,commit'. Default: none.
  * @param approvalTimeout How long a step waits for its approval before the switch fails.
@@ -39,7 +39,7 @@ public record BlueGreenProperties(
         @Nullable String service,
         @Nullable String initiallyLive,
         @DefaultValue("1m") Duration bakeTime,
-        @DefaultValue("50") int minRequests,
+        @Nullable Integer minRequests,
         @DefaultValue("500us") Duration latencySlack,
         @Nullable List<SwitchStep> approveBefore,
         @DefaultValue("1h") Duration approvalTimeout,

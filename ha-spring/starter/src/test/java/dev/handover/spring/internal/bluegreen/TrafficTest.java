@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -74,28 +73,6 @@ class TrafficTest {
         assertThat(traffic.hasEnded()).isFalse();
         traffic.leave();
         assertThat(traffic.hasEnded()).isTrue();
-    }
-
-    @Test
-    void shouldTellRequestsThatAllHangFromALongOne() {
-        traffic.enter();
-        AtomicBoolean streams = new AtomicBoolean();
-        traffic.overdue().begin("GET", () -> "/orders", streams::get);
-        seconds = 60;
-        traffic.enter();
-        traffic.enter();
-        assertThat(traffic.hang()).isEmpty();
-
-        seconds = 71;
-        traffic.enter();
-        assertThat(traffic.hang())
-                .hasValue("4 requests are running, and none has ended for 10 s. If they are long polls,"
-                        + " make them asynchronous or flush their headers first");
-        streams.set(true);
-        assertThat(traffic.hang()).isEmpty();
-        streams.set(false);
-        traffic.leave();
-        assertThat(traffic.hang()).isEmpty();
     }
 
     @Test

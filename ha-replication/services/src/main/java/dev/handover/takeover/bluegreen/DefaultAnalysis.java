@@ -1,0 +1,30 @@
+package dev.handover.takeover.bluegreen;
+
+import dev.handover.takeover.bluegreen.SwitchAnalysis.Finding;
+import dev.handover.takeover.bluegreen.SwitchAnalysis.Verdict;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of the default analysis, and its conditions for the whole service. {@link SignalAnalysis} does the rest.
+ *
+ * @param minRequests null if the old version's traffic decides what is expected
+ */
+record DefaultAnalysis(@Nullable Long minRequests, Duration slack) implements SwitchAnalysis {
+    static final DefaultAnalysis DEFAULTS =
+            new DefaultAnalysis(null, ThresholdAnalysis.defaults().slack());
+
+    @Override
+    public Finding judge(TrafficSample before, TrafficSample since, Duration baked) {
+        ThresholdAnalysis limits = thresholds().withMinRequests(minRequests == null ? 0 : minRequests);
+        return since.openBreakers() > before.openBreakers() || since.requests() < Math.max(1, limits.minRequests())
+                ? limits.judge(before, since, baked)
+                : new Finding(Verdict.PASS, "not found worse; before: " + before + "; since: " + since);
+    }
+
+    /** Returns the analysis for the reports of an earlier release, which have no slices. */
+    ThresholdAnalysis thresholds() {
+        ThresholdAnalysis limits = ThresholdAnalysis.defaults().withSlack(slack);
+        return minRequests == null ? limits : limits.withMinRequests(minRequests);
+    }
+}

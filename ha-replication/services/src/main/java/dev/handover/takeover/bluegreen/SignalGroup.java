@@ -1,0 +1,233 @@
+package dev.handover.takeover.bluegreen;
+
+import dev.handover.takeover.bluegreen.Difference.Strength;
+import dev.handover.takeover.bluegreen.Series.Point;
+import dev.handover.takeover.bluegreen.Signals.Baseline;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the errors and latencies of all routes, all listeners or all jobs: each by itself, and all together. Every
+ * slice is measured against the history of its own signal, so the mix of the signals does not matter.
+ */
+final class SignalGroup {
+    /** Accepted probability of a false alarm, however many signals there are. */
+    private static final double FALSE_ALARMS = 0.004;
+    /** Increase of one signal's share of failures that does not matter. */
+    private static final double MARGIN = 0.05;
+    /** The same for its share of slow slices. */
+    private static final double SLOW_MARGIN = 0.3;
+    /** Increase of a share, even over the worst slice, that leaves no doubt. */
+    private static final double MOSTLY = 0.6;
+    /** A shorter history counts as that many cases, so that new work that only fails is rejected. */
+    private static final int ASSUMED = 5;
+    /** Time after which a busy version without any success is rejected. */
+    private static final Duration OUTAGE = Duration.ofSeconds(4);
+
+    private final Signals old;
+    private final Signals fresh;
+    private final List<String> signals;
+    private final double margin;
+    /** Null if the application's own analysis judges latencies. */
+    private final @Nullable Duration slack;
+
+    private final int cold;
+    private final Series allErrors;
+    private final Series allSlow;
+    private final double threshold;
+    /** False if the switch has begun in an outage. */
+    private final boolean neverSucceeded;
+
+    SignalGroup(Signals old, Signals fresh, Predicate<String> kind, SwitchAnalysis analysis) {
+        this.old = old;
+        this.fresh = fresh;
+        signals = fresh.since().keySet().stream()
+                .filter(kind)
+                .filter(one -> fresh.since(one).admitted() > 0)
+                .toList();
+        margin = Math.max(MARGIN, analysis instanceof ThresholdAnalysis limits ? limits.errorMargin() : 0);
+        slack = analysis instanceof DefaultAnalysis settings ? settings.slack() : null;
+        int stage = EarlyLatencies.stage(fresh.age() / 2);
+        cold = stage < old.requests().cold().size() ? old.requests().cold().get(stage) : 0;
+        threshold = Math.log(Math.max(1, signals.size()) / FALSE_ALARMS);
+        neverSucceeded =
+                fresh.sinceAll(signals).served() == 0 && !old.requests().failing();
+        List<String> pooled = slack == null
+                ? List.of()
+                : signals.stream().filter(one -> !Signals.isJob(one)).toList();
+        allErrors = errors(pooled, false);
+        allSlow = slowness(pooled, false);
+    }
+
+    Difference judge(String signal) {
+        if (fresh.since(signal).admitted() == 0) {
+            return Difference.NONE;
+        }
+        List<String> one = List.of(signal);
+        Difference errors = moreErrors(one, errorsOf(signal));
+        boolean wasSlow = fresh.slices(signal).stream().anyMatch(slice -> isSlow(signal, slice));
+        return wasSlow ? errors.or(slower(one, slowness(one, false).apartFrom(allSlow))) : errors;
+    }
+
+    /** Finds what is spread over many signals. */
+    Difference judgeTogether(Duration reported) {
+        Baseline before = old.beforeAll(signals);
+        Point sum = allErrors.sum();
+        Strength errors = Strength.NONE;
+        boolean isBusy = sum.hits() >= Series.MANY || before.minute().served() >= Series.MANY;
+        if (sum.hits() >= Variation.SEVERAL) {
+            errors = strengthOfErrors(
+                    allErrors,
+                    errors(signals, true),
+                    ThresholdAnalysis.defaults().errorMargin(),
+                    Math.max(Series.MANY, before.latest().admitted()));
+            if (errors != Strength.CERTAIN && fresh.sinceAll(signals).served() == 0 && sum.exceeds(MOSTLY)) {
+                errors = neverSucceeded && isBusy && reported.compareTo(OUTAGE) >= 0
+                        ? Strength.CERTAIN
+                        : Strength.LASTING;
+            }
+        }
+        return moreErrors(signals, errors).or(slower(signals, allSlow));
+    }
+
+    /** Returns whether work that used to succeed, or is new, has only failed. */
+    boolean onlyFails(String signal) {
+        Outcomes since = fresh.since(signal);
+        return since.served() == 0
+                && since.failed() >= (Signals.isJob(signal) ? 1 : Series.LASTING)
+                && old.before(signal).latest().errorRate() <= 0.5;
+    }
+
+    private Strength errorsOf(String signal) {
+        Outcomes since = fresh.since(signal);
+        if (since.failed() == 0) {
+            return Strength.NONE;
+        }
+        long oldTrials = Math.max(ASSUMED, old.before(signal).latest().admitted());
+        List<String> one = List.of(signal);
+        Strength found = strengthOfErrors(
+                errors(one, false).apartFrom(allErrors), errors(one, true).apartFrom(allErrors), margin, oldTrials);
+        // Work that has only failed may have no time for a series, and an earlier release reports none.
+        boolean byTotal = fresh.service() == null
+                || (since.served() == 0 && (Signals.isJob(signal) || since.failed() >= Variation.SEVERAL));
+        Point total = failures(signal, since, false);
+        if (found != Strength.CERTAIN
+                && byTotal
+                && since.failed() > 1
+                && total.exceeds(margin)
+                && total.evidence(oldTrials) > threshold) {
+            return Strength.LASTING;
+        }
+        return found == Strength.NONE && onlyFails(signal) ? Strength.POSSIBLE : found;
+    }
+
+    private Strength strengthOfErrors(Series usual, Series worst, double tolerated, long oldTrials) {
+        Strength found = strength(usual, tolerated, oldTrials);
+        boolean beyondHistory = strength(worst, tolerated, oldTrials) == Strength.LASTING
+                || strength(worst.latest(Slice.WINDOW / 2), Math.max(MOSTLY, tolerated), oldTrials) == Strength.LASTING;
+        return (beyondHistory && (worst.size() >= Slice.WINDOW / 2)) || (found == Strength.LASTING && neverSucceeded)
+                ? Strength.CERTAIN
+                : found;
+    }
+
+    /** The rule for errors and latencies alike: a difference must last, and must be too large for chance. */
+    private Strength strength(Series series, double tolerated, long oldTrials) {
+        Series window = series.latest(Slice.WINDOW);
+        if (window.size() >= Series.LASTING
+                && window.lasts(tolerated)
+                && window.sum().evidence(oldTrials) > threshold) {
+            return Strength.LASTING;
+        }
+        Point recent = window.latest(Series.LASTING).sum();
+        boolean isPossible = recent.exceeds(tolerated)
+                && Math.max(recent.evidence(oldTrials), window.sum().evidence(oldTrials)) > threshold / 2;
+        return isPossible ? Strength.POSSIBLE : Strength.NONE;
+    }
+
+    private Series errors(List<String> some, boolean againstWorst) {
+        return Series.of(fresh, some, (signal, slice) -> failures(signal, slice.outcomes(), againstWorst));
+    }
+
+    private Point failures(String signal, Outcomes counts, boolean againstWorst) {
+        Baseline before = old.before(signal);
+        // Outages that are over must not excuse a version that fails most of its work.
+        double varied = againstWorst
+                ? before.variation().worstErrors() / 1000.0
+                : Math.min(0.5, before.variation().usualErrors() / 1000.0);
+        double lately =
+                before.minute().admitted() < Series.MANY ? 0 : before.minute().errorRate();
+        double share = Math.max(before.latest().errorRate(), Math.max(varied, lately));
+        return new Point((double) counts.failed(), (double) counts.admitted(), share * counts.admitted());
+    }
+
+    private Difference moreErrors(List<String> some, Strength strength) {
+        if (strength == Strength.NONE) {
+            return Difference.NONE;
+        }
+        List<String> failing = some.stream()
+                .filter(one -> failures(one, fresh.since(one), false).exceeds(0))
+                .toList();
+        return Difference.of(
+                strength,
+                "more errors in " + Difference.names(failing.isEmpty() ? some : failing),
+                old.beforeAll(some).latest(),
+                fresh.sinceAll(some));
+    }
+
+    private boolean isTimed(String signal) {
+        Baseline before = old.before(signal);
+        return !Signals.isJob(signal)
+                && !signal.equals(Signals.OTHERS)
+                && !fresh.ignores(signal)
+                && before.latest().served() >= Variation.SEVERAL
+                && before.variation().slices() > 0
+                && !before.variation().isLongPoll();
+    }
+
+    private boolean isSlow(String signal, Slice slice) {
+        return slack != null && old.before(signal).variation().isSlow(slice, cold, slack);
+    }
+
+    private Series slowness(List<String> some, boolean againstWorst) {
+        return Series.of(fresh, some.stream().filter(this::isTimed).toList(), (signal, slice) -> {
+            if (slice.outcomes().served() == 0) {
+                return Point.NONE;
+            }
+            Variation before = old.before(signal).variation();
+            boolean slow = isSlow(signal, slice) && (!againstWorst || slice.median() > before.worstMedian());
+            return new Point(slow ? 1 : 0, 1, (double) before.slowSlices() / before.slices());
+        });
+    }
+
+    private Difference slower(List<String> some, Series slow) {
+        int oldSlices = some.stream()
+                .mapToInt(one -> old.before(one).variation().slices())
+                .reduce(ASSUMED, Math::max);
+        Strength found = strength(slow.asVotes(), SLOW_MARGIN, oldSlices);
+        if (found == Strength.NONE) {
+            return Difference.NONE;
+        } else if (slow.size() >= Slice.WINDOW
+                && strength(slowness(some, true).asVotes(), MOSTLY, oldSlices) == Strength.LASTING) {
+            found = Strength.CERTAIN;
+        }
+        String worst = Collections.max(some, Comparator.comparingDouble(one -> slowness(List.of(one), false)
+                .sum()
+                .hits()));
+        Variation before = old.before(worst).variation();
+        Variation since = Variation.of(fresh.slices(worst), 0);
+        return Difference.of(
+                found,
+                "slower than before" + (some.size() > 1 ? ", such as in " : " in ") + worst,
+                latencies(before),
+                latencies(since));
+    }
+
+    private static String latencies(Variation of) {
+        return "median up to " + TrafficSample.millis(TrafficSample.upperEdge(of.usualMedian())) + " ms, 95% up to "
+                + TrafficSample.millis(TrafficSample.upperEdge(of.usualTail())) + " ms";
+    }
+}

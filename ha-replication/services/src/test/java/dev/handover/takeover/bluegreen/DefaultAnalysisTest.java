@@ -1,0 +1,114 @@
+package dev.handover.takeover.bluegreen;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.handover.coordination.RecordStore;
+import dev.handover.takeover.bluegreen.SwitchAnalysis.Finding;
+import dev.handover.takeover.bluegreen.SwitchAnalysis.Verdict;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Single situations; {@link ReplayTest} and {@link ComparisonTest} have the rates. */
+class DefaultAnalysisTest {
+    private final PlayedSwitch played = new PlayedSwitch();
+
+    private static void answer(TrafficMonitor monitor, int requests, int status) {
+        IntStream.range(0, requests)
+                .forEach(number -> monitor.recordResponse("GET /r" + number % 5, 1_000_000, status));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500,0,5", "401,0,10", "500,30,60", "500,55,85"})
+    void shouldSoonRollBackAVersionThatFailsEverything(int status, int from, int latest) {
+        Finding finding = played.play(300, monitor -> answer(monitor, 10, played.second > from ? status : 200));
+
+        assertThat(finding.verdict()).isEqualTo(Verdict.FAIL);
+        assertThat(played.second).isLessThanOrEqualTo(latest);
+    }
+
+    @Test
+    void shouldNotCommitAVersionWhoseOnlyBurstOfWorkHasFailed() {
+        assertThat(played.play(1, monitor -> answer(monitor, played.second == 7 ? 20 : 0, 500))
+                        .verdict())
+                .isEqualTo(Verdict.FAIL);
+    }
+
+    @Test
+    void shouldFindASmallIncreaseOfErrors() {
+        Finding finding = played.play(300, monitor -> {
+            answer(monitor, 100, 200);
+            answer(monitor, played.second > 0 ? 4 : 0, 500);
+            monitor.recordResponse("GET /broken", 1_000_000, 500);
+        });
+
+        assertThat(finding.verdict()).isEqualTo(Verdict.FAIL);
+        assertThat(finding.reason()).contains("more errors").doesNotContain("broken");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0,,PASS,not compared",
+        "0,50,UNDECIDED,only 0 of 50",
+        "5,,FAIL,had steady work",
+        "5,0,PASS,not compared"
+    })
+    void shouldJudgeSilenceByTheOldTrafficOrAnExplicitMinimum(
+            int before, Long minimum, Verdict verdict, String reason) {
+        played.analysis = new DefaultAnalysis(minimum, Duration.ZERO);
+
+        Finding finding = played.play(300, monitor -> answer(monitor, played.second > 0 ? 0 : before, 200));
+
+        assertThat(finding.verdict()).isEqualTo(verdict);
+        assertThat(finding.reason()).contains(reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "job,FAIL,job mail had steady work",
+        "listener,FAIL,listener mail had steady work",
+        "neither,PASS,did not run"
+    })
+    void shouldMissOnlySteadyWorkThatTheNewVersionStillHas(String kept, Verdict verdict, String reason) {
+        played.fresh.declareJob(kept.equals("job") ? "mail" : "other");
+        played.fresh.declareListener(kept.equals("listener") ? "mail" : "other");
+
+        Finding finding = played.play(900, monitor -> {
+            answer(monitor, 5, 200);
+            if (played.second <= 0 && played.second % 60 == 0) {
+                monitor.recordRun("mail", false);
+                monitor.record("listener mail", 1_000_000, false);
+            }
+        });
+
+        assertThat(finding.verdict()).isEqualTo(verdict);
+        assertThat(finding.reason()).contains(reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"listener mail,10,FAIL", "GET /poll,12000,PASS"})
+    void shouldTimeListenersButNoLongPolls(String signal, long millis, Verdict verdict) {
+        Finding finding = played.play(
+                300, monitor -> monitor.record(signal, millis * (played.second > 0 ? 3_000_000 : 1_000_000), false));
+
+        assertThat(finding.verdict()).isEqualTo(verdict);
+    }
+
+    @Test
+    void shouldFitTheSlicesOfAllSignalsIntoARecord() {
+        played.play(1, monitor -> IntStream.range(0, played.second % 5 == 0 ? 500 : 0)
+                .forEach(number -> {
+                    monitor.record(number + "€".repeat(97), 1_000_000, false);
+                    monitor.recordRun(number + "€".repeat(93), false);
+                }));
+        Signals signals = played.fresh.signalsSinceMark(Signals.NONE, List.of());
+        Fields fields = Fields.ofFormat(1);
+        signals.encode(fields);
+
+        assertThat(fields.encode().length).isLessThan(RecordStore.MAX_BYTES * 9 / 10);
+        assertThat(Signals.decode(Fields.decode(fields.encode(), 1))).isEqualTo(signals);
+    }
+}

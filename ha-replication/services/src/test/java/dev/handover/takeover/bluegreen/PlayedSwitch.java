@@ -1,0 +1,89 @@
+package dev.handover.takeover.bluegreen;
+
+import dev.handover.NodeId;
+import dev.handover.event.HaEvent.SwitchStep;
+import dev.handover.takeover.bluegreen.InstanceReport.Task;
+import dev.handover.takeover.bluegreen.SwitchAnalysis.Finding;
+import dev.handover.takeover.bluegreen.SwitchAnalysis.Verdict;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/** One switch between two monitors, with the default plan and a clock that moves a second at a time. */
+final class PlayedSwitch {
+    static final long SECOND = 1_000_000_000;
+    private static final Switching BAKE = new Switching(
+            new UUID(0, 0),
+            SwitchPlan.to("green"),
+            "blue",
+            "1",
+            "2",
+            SwitchStep.BAKE,
+            Set.of(),
+            new TreeMap<>(),
+            "",
+            Map.of(),
+            true);
+
+    private final AtomicLong now = new AtomicLong();
+    final TrafficMonitor old = new TrafficMonitor(now::get);
+    final TrafficMonitor fresh = new TrafficMonitor(now::get);
+    SwitchAnalysis analysis = DefaultAnalysis.DEFAULTS;
+    /** Time since the switch. The new version gets the work from 1 on. */
+    int second;
+
+    /** Plays the history and the bake time, and returns the finding with which the switch ends. */
+    Finding play(int historySeconds, Consumer<TrafficMonitor> workOfASecond) {
+        for (second = 1 - historySeconds; second <= 0; second++) {
+            now.addAndGet(SECOND);
+            workOfASecond.accept(old);
+            old.tick();
+        }
+        TrafficSample before = old.between(now.get() - 60 * SECOND, now.get(), 0);
+        Signals baseline = old.baseline();
+        List.of(old, fresh).forEach(monitor -> monitor.mark(5 * SECOND, 30 * SECOND));
+        for (; ; second++) {
+            now.addAndGet(SECOND);
+            workOfASecond.accept(fresh);
+            SortedMap<NodeId, InstanceReport> reports = new TreeMap<>();
+            reports.put(NodeId.of("blue"), report("blue", old, before, baseline));
+            reports.put(NodeId.of("green"), report("green", fresh, TrafficSample.none(), Signals.NONE));
+            Evidence evidence =
+                    new Evidence(NodeId.of("blue"), Instant.EPOCH, second * SECOND, List.of(), reports, true, BAKE::id);
+            Finding finding = new Comparison(analysis, BAKE, evidence).judge();
+            if (finding.verdict() == Verdict.FAIL || second >= (finding.verdict() == Verdict.PASS ? 60 : 180)) {
+                return finding;
+            }
+        }
+    }
+
+    private InstanceReport report(String colour, TrafficMonitor monitor, TrafficSample before, Signals baseline) {
+        return new InstanceReport(
+                NodeId.of(colour),
+                BAKE.id(),
+                colour,
+                "1",
+                1,
+                BAKE.id(),
+                new TreeMap<>(),
+                Task.NONE,
+                Task.NONE,
+                Task.NONE,
+                before,
+                monitor.sinceMark(0),
+                new InstanceReport.Vitals(
+                        "",
+                        true,
+                        second * 1000L,
+                        false,
+                        List.of(),
+                        null,
+                        monitor.signalsSinceMark(baseline, List.of())));
+    }
+}
