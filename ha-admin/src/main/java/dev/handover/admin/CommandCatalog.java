@@ -314,6 +314,10 @@ final class CommandCatalog {
                     all(
                             List.of(
                                     required("--service", "NAME", "the service; with Spring, the application's name"),
+                                    of(
+                                            "--deploy",
+                                            "COMMAND",
+                                            "calls it with the idle colour or that of --to, and tries what it starts; implies --wait"),
                                     of("--to", "COLOUR", "begins a switch to this colour"),
                                     flag(
                                             "--new",

@@ -113,6 +113,22 @@ final class Database {
         names.forEach(name -> arguments.found("--cluster", name, "the table " + table));
     }
 
+    /** Returns whether the database answers, and no node has used it. */
+    static boolean isUnused(Arguments arguments) throws IOException {
+        try (Connection connection = connect(source(arguments))) {
+            try {
+                return clusters(connection, STORE_TABLE).isEmpty();
+            } catch (SQLException e) {
+                if (hasTable(connection, STORE_TABLE)) {
+                    throw e;
+                }
+                return true;
+            }
+        } catch (SQLException e) {
+            throw new IOException(unreadable(STORE_TABLE, e), e);
+        }
+    }
+
     /** Returns whether the database has an archive of the cluster. */
     static boolean hasArchive(Arguments arguments) throws IOException {
         findCluster(arguments);

@@ -84,7 +84,10 @@ final class Dispatcher {
             case "proofs" -> ProofsCommand.run(store(), output);
             case "risks" -> RisksCommand.run(store(), output);
             case "plan" -> PlanCommand.run(arguments, store(), output);
-            case "switch" -> new SwitchCommand(arguments).run(store(), output);
+            case "switch" ->
+                arguments.has("--deploy")
+                        ? new DeployCommand(arguments, this::store, output).run()
+                        : new SwitchCommand(arguments).run(store(), output);
             case "job *" -> new JobCommands(verb, arguments).run(store(), output);
             case "status" ->
                 arguments.has("--group")

@@ -33,6 +33,9 @@ interface Host {
 
     Path path(String name);
 
+    /** Runs a shell command with one more argument, and returns its exit code. All its output goes to stderr. */
+    int run(String command, String argument) throws IOException;
+
     /**
      * Returns a transport that is not started.
      *

@@ -13,7 +13,8 @@ record Operator(Arguments arguments) {
     private static final List<String> VALUES =
             List.of("--service", "--group", "--node", "--to", "--approve", "--index");
 
-    private static final List<String> FLAGS = List.of("--resume", "--abort", "--back", "--keep", "--dry-run");
+    private static final List<String> FLAGS =
+            List.of("--resume", "--abort", "--back", "--keep", "--dry-run", "--deploy");
 
     /** Returns the name for the records. */
     String name() {

@@ -63,7 +63,7 @@ final class StoredSwitch {
                 .orElseThrow(
                         () -> new IOException(
                                 "there is no blue-green service " + service
-                                        + "; check --service, and that the instances have a colour. Deploy the first version without a switch"))
+                                        + "; check --service, and that the instances have a colour. Deploy the first version with --deploy"))
                 .content());
     }
 
@@ -73,6 +73,10 @@ final class StoredSwitch {
 
     private long number(String key, long absent) {
         return text(key).matches("[0-9]{1,15}") ? Long.parseLong(text(key)) : absent;
+    }
+
+    String live() {
+        return text("live");
     }
 
     List<Step> history() {

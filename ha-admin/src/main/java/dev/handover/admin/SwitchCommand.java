@@ -56,7 +56,7 @@ final class SwitchCommand {
         };
     }
 
-    private static String atMostOne(Arguments arguments, String... options) {
+    static String atMostOne(Arguments arguments, String... options) {
         List<String> given = Stream.of(options).filter(arguments::has).toList();
         if (given.size() > 1) {
             throw new IllegalArgumentException(String.join(" and ", given) + " exclude each other; give one");
@@ -134,7 +134,7 @@ final class SwitchCommand {
         };
     }
 
-    private static String idleColour(StoredSwitch record) throws RefusedException {
+    static String idleColour(StoredSwitch record) throws RefusedException {
         String colour = record.idle();
         if (record.open().isPresent()) {
             throw new RefusedException("a switch is open and needs both colours; wait for its end with --wait");

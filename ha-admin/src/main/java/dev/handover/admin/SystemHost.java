@@ -20,6 +20,19 @@ import org.jspecify.annotations.Nullable;
 /** The real machine. */
 final class SystemHost implements Host {
     @Override
+    public int run(String command, String argument) throws IOException {
+        Process shell = new ProcessBuilder("sh", "-c", "exec >&2; " + command + " \"$1\"", "sh", argument)
+                .inheritIO()
+                .start();
+        try {
+            return shell.waitFor();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted; '" + command + "' may still run", e);
+        }
+    }
+
+    @Override
     public Environment environment() {
         return Environment.SYSTEM;
     }

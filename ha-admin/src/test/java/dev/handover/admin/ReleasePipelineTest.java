@@ -59,7 +59,9 @@ class ReleasePipelineTest {
         ScheduledExecutorService balancer = Executors.newSingleThreadScheduledExecutor();
         try (PostgresServer server = new PostgresServer(data)) {
             url = server.url();
-            deploy("blue", "1");
+            try (Child pipeline = release("blue", "1")) {
+                assertThat(pipeline.awaitExit()).as(pipeline::output).isZero();
+            }
             Await.until("blue serves", LIMIT, instances.get("blue")::takesTraffic);
             balancer.scheduleWithFixedDelay(
                     () -> instances.values().stream()
@@ -69,7 +71,7 @@ class ReleasePipelineTest {
                     50,
                     TimeUnit.MILLISECONDS);
 
-            try (Child pipeline = release("bad")) {
+            try (Child pipeline = release("green", "bad")) {
                 assertThat(pipeline.awaitExit()).as(pipeline::output).isEqualTo(4);
                 assertThat(pipeline.output())
                         .contains(
@@ -78,7 +80,7 @@ class ReleasePipelineTest {
                                 "more errors",
                                 "lastRejected: [green:bad@");
             }
-            try (Child pipeline = release("2")) {
+            try (Child pipeline = release("green", "2")) {
                 pipeline.awaitLine("BAKE, green is live");
                 assertThat(admin("--idle").code()).isEqualTo(3);
                 deploy("blue", "1"); // the wait needs none of the old processes
@@ -102,18 +104,19 @@ class ReleasePipelineTest {
     }
 
     /** The deployment returns before its instance runs, as {@code kubectl apply} does. */
-    private Child release(String version) throws IOException {
+    private Child release(String colour, String version) throws IOException {
+        Path script = Files.writeString(directory.resolve("deploy.sh"), "#!/bin/sh\necho \"deploying $1\"\n");
+        assertThat(script.toFile().setExecutable(true)).isTrue();
         String given = "ha-admin() { \"$JAVA\" -XX:TieredStopAtLevel=1 " + AdminMain.class.getName()
-                + " \"$@\"; }; deploy() { echo \"deploy $1\"; }\n";
+                + " \"$@\"; }; cd '" + directory + "'\n";
         Child pipeline = Program.bash(given + block(GUIDE, "sh"))
                 .env("JAVA", Program.JAVA)
                 .env("CLASSPATH", CLASSES)
                 .env("HA_ADMIN_DATABASE", url)
                 .limit(LIMIT)
                 .start();
-        pipeline.awaitLine("deploy green");
-        pipeline.awaitLine("waiting: ");
-        deploy("green", version);
+        pipeline.awaitLine("deploying " + colour);
+        deploy(colour, version);
         return pipeline;
     }
 

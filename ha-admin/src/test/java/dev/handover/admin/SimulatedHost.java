@@ -66,6 +66,12 @@ final class SimulatedHost implements Host {
                 .dataSource(process);
     }
 
+    /** Knows only the programs {@code true} and {@code false}. */
+    @Override
+    public int run(String command, String argument) {
+        return Boolean.parseBoolean(command) ? 0 : 1;
+    }
+
     @Override
     public Environment environment() {
         return process;

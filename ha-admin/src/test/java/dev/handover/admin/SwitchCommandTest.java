@@ -12,12 +12,15 @@ import dev.handover.replication.HaNode;
 import dev.handover.replication.Simulated;
 import dev.handover.replication.SimulatedTests;
 import dev.handover.takeover.bluegreen.BlueGreen;
+import dev.handover.takeover.bluegreen.BlueGreenHooks;
 import dev.handover.takeover.bluegreen.SwitchPlan;
 import dev.handover.takeover.bluegreen.TrafficMonitor;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -96,6 +99,66 @@ class SwitchCommandTest {
             }
             blue.close();
         }
+    }
+
+    @Test
+    void shouldTryOnlyTheReadyProcessesOfADeploymentWhateverTheirBuild() throws Exception {
+        try (AdminCluster cluster =
+                new AdminCluster(SimulatedTests.directory()).withStore(List.of("--voters", voters))) {
+            cluster.start("a", "b", "c");
+            TestThread<Ran> first = deployment();
+            BlueGreen blue = deployed(cluster.node("a"), "blue", () -> true);
+            assertThat(first.get().out()).contains("blue is live, without a comparison");
+
+            assertThat(ask("order", "--deploy", "true").code()).isEqualTo(Admin.REFUSED);
+            assertThat(ask("orders", "--deploy", "true", "--to", "blue").code()).isEqualTo(Admin.REFUSED);
+            assertThat(ask("orders", "--deploy", "true", "--back").code()).isEqualTo(2);
+            assertThat(ask("orders", "--deploy", "false").err()).contains("'false green' ended with 1");
+
+            TestThread<Ran> slow = deployment();
+            AtomicBoolean ready = new AtomicBoolean();
+            try (BlueGreen green = deployed(cluster.node("b"), "green", ready::get)) {
+                TestEnvironment.current().sleep(Duration.ofSeconds(90).toNanos());
+                assertThat(green.status().step()).isNull();
+                ready.set(true);
+                assertThat(slow.get().err()).contains("b: it is not ready", "COMMITTED, green is live");
+
+                TestThread<Ran> settings = deployment();
+                assertThat(green.isLive())
+                        .as("the previous version still runs on blue")
+                        .isTrue();
+                blue.close();
+                cluster.stop("a");
+                cluster.start("a");
+                try (BlueGreen again = deployed(cluster.node("a"), "blue", () -> true)) {
+                    Ran ran = settings.get();
+                    assertThat(ran.err()).contains("a: it ran before", "BAKE, blue is live");
+                    assertThat(ran.code()).isZero();
+                    assertThat(again.status().wanted()).isEqualTo("blue");
+                }
+            }
+        }
+    }
+
+    /** The script only orders the deployment, which begins some simulated seconds later. */
+    private TestThread<Ran> deployment() throws InterruptedException {
+        TestThread<Ran> pipeline = TestThread.call(() -> ask("orders", "--deploy", "true"));
+        TestEnvironment.current().sleep(Duration.ofSeconds(15).toNanos());
+        return pipeline;
+    }
+
+    private static BlueGreen deployed(HaNode node, String colour, BooleanSupplier ready) {
+        return BlueGreen.builder(node, "orders")
+                .colour(colour)
+                .version(colour)
+                .plans(to -> SwitchPlan.to(to).withBakeTime(Duration.ofSeconds(1)))
+                .hooks(new BlueGreenHooks() {
+                    @Override
+                    public boolean acceptsTraffic() {
+                        return ready.getAsBoolean();
+                    }
+                })
+                .start();
     }
 
     private static BlueGreen start(HaNode node, String colour) {

@@ -417,6 +417,10 @@ public final class BlueGreen implements AutoCloseable {
         return begun((record, evidence) -> open(plan, record, evidence));
     }
 
+    CompletableFuture<SwitchStatus> beginDeployed(SwitchPlan plan, List<String> earlierProcesses) {
+        return begun((record, evidence) -> Deployments.trial(service(), record, plan, earlierProcesses, evidence));
+    }
+
     private CompletableFuture<SwitchStatus> begun(BiFunction<SwitchRecord, Evidence, SwitchRecord> begin) {
         Conductor.Caller caller = Conductor.Caller.known(instance.node().events());
         return changed(() -> conductor.begin(begin, caller));

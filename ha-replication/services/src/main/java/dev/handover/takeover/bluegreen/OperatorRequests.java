@@ -9,6 +9,7 @@ import dev.handover.logging.Loggers;
 import dev.handover.takeover.internal.SwitchRequest;
 import dev.handover.takeover.internal.SwitchRequest.State;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -75,6 +76,10 @@ final class OperatorRequests {
             case SWITCH -> service.begin(service.plan(request.text()));
             case REHEARSE -> service.begin(service.plan(request.text()).asDryRun());
             case RELEASE -> release(Colours.check(request.text()));
+            case DEPLOYED -> {
+                List<String> words = List.of(request.text().split(" ", -1));
+                yield service.beginDeployed(service.plan(words.get(0)), words.subList(1, words.size()));
+            }
             case BACK -> service.beginRollBack();
             case KEEP -> service.keepStandIn();
             case APPROVE -> service.approve(SwitchStep.valueOf(request.text()));
@@ -93,17 +98,19 @@ final class OperatorRequests {
             throw new SwitchRefusedException("[" + instance.service() + "] " + colour
                     + (versions.isEmpty()
                             ? " has no instance yet; "
-                            : " runs " + versions + ", which was live or tried before. Leave out --new, or ")
+                            : " runs " + versions
+                                    + ", which was live or tried before. Use --deploy to try the same build again, or ")
                     + "deploy a new version and " + SwitchRequest.NOT_DEPLOYED);
         }
         return service.begin(service.plan(colour));
     }
 
-    private static String describe(SwitchStatus status) {
+    private String describe(SwitchStatus status) {
         return Objects.toString(status.live(), "no colour") + " is live"
                 + (status.step() == null
                         ? ""
                         : "; switch to " + status.to() + ": " + status.step() + ", " + status.reason())
+                + service.regression().map(found -> "; " + found).orElse("")
                 + (status.standIn().isEmpty() ? "" : SwitchRequest.WARNING + status.standIn())
                 + SwitchRequest.WAY_BACK
                 + (status.wayBack().isOpen()

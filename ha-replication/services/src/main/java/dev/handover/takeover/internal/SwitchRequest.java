@@ -17,6 +17,8 @@ public record SwitchRequest(UUID id, State state, String text) {
     public static final String CLOSED = "closed: ";
     /** Part of a refusal that ends when a deployment has started. */
     public static final String NOT_DEPLOYED = "wait until it is in sync";
+    /** Precedes the reason of a refusal that ends when a deployment is complete. */
+    public static final String DEPLOYING = "the deployment is not complete: ";
 
     /** Those before {@code TAKEN} are requests that wait for an instance. Earlier releases ignore unknown ones. */
     public enum State {
@@ -29,6 +31,8 @@ public record SwitchRequest(UUID id, State state, String text) {
         RELEASE,
         BACK,
         KEEP,
+        /** A trial of new processes. The text has the colour and the ids of the earlier processes, with spaces. */
+        DEPLOYED,
         TAKEN,
         DONE,
         REFUSED,

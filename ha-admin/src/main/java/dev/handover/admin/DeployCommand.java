@@ -1,0 +1,186 @@
+package dev.handover.admin;
+
+import dev.handover.admin.StoredSwitch.Step;
+import dev.handover.coordination.ConfigurationStore;
+import dev.handover.coordination.RecordStore;
+import dev.handover.coordination.VersionedRecord;
+import dev.handover.event.HaEvent.SwitchStep;
+import dev.handover.internal.Environment;
+import dev.handover.takeover.internal.SwitchRequest;
+import dev.handover.takeover.internal.SwitchRequest.State;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Calls the team's deployment with the idle colour, and has the processes that it starts tried. */
+final class DeployCommand {
+    private static final Duration START = Duration.ofMinutes(10);
+    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final Duration REMINDER = Duration.ofSeconds(30);
+    private static final String RECORD = "blue-green:";
+
+    /** Connects at the first call that succeeds. */
+    @FunctionalInterface
+    interface Connection {
+        ConfigurationStore store() throws IOException;
+    }
+
+    private final Arguments arguments;
+    private final Connection connection;
+    private final Output output;
+    private final Environment environment;
+    private final String service;
+    private final String script;
+    private final @Nullable String chosen;
+    private long deadlineNanos;
+    private long shownNanos;
+    private String shown = "";
+
+    DeployCommand(Arguments arguments, Connection connection, Output output) {
+        this.arguments = arguments;
+        this.connection = connection;
+        this.output = output;
+        environment = arguments.host().environment();
+        service = arguments.required("--service");
+        RecordStore.checkName(SwitchRequest.name(service));
+        SwitchCommand.atMostOne(
+                arguments, "--deploy", "--new", "--dry-run", "--approve", "--abort", "--back", "--keep", "--idle");
+        script = arguments.required("--deploy").strip();
+        chosen = arguments.get("--to");
+        if (script.isEmpty()) {
+            throw new IllegalArgumentException("--deploy is empty; give the command that deploys a colour");
+        } else if (chosen != null && !chosen.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,63}")) {
+            throw new IllegalArgumentException("--to '" + chosen + "' is no colour; give for example green");
+        }
+    }
+
+    ExitCode run() throws IOException, RefusedException {
+        Set<String> names = recordNames();
+        StoredSwitch before = names.contains(RECORD + service) ? StoredSwitch.read(connection.store(), service) : null;
+        String colour = before == null ? firstColour(names) : nextColour(before);
+        String request = colour + processes(names);
+        output.say("waiting: for '" + script + " " + colour + "'");
+        int code = arguments.host().run(script, colour);
+        if (code != 0) {
+            throw new IOException("'" + script + " " + colour + "' ended with " + code
+                    + ", so no switch was requested; see its output");
+        }
+        deadlineNanos = environment.nanoTime() + START.toNanos();
+        while (before == null && !recordNames().contains(RECORD + service)) {
+            waitFor("no instance of service " + service + " has started");
+        }
+        ConfigurationStore store = connection.store();
+        long known = before == null ? 0 : before.lastNumber();
+        StoredSwitch record = begin(store, request, colour, known);
+        new Operator(arguments).record(store, "switch", output);
+        CommandResult result = new CommandResult().with("service", service);
+        Step trial = trial(record, colour, known);
+        if (trial == null) {
+            output.print(record.describe(result.with("state", colour + " is live, without a comparison"), null));
+            return ExitCode.DONE;
+        }
+        SwitchWait.End end = new SwitchWait(store, service, output).await(record, trial.number(), colour);
+        output.print(end.record()
+                .describe(
+                        result.with("state", end.step().headline() + end.step().reason()), end.step()));
+        return end.step().step() == SwitchStep.COMMITTED ? ExitCode.DONE : ExitCode.PROBLEMS;
+    }
+
+    /** A store that does not answer is an error, because a guess could replace the live colour. */
+    private Set<String> recordNames() throws IOException {
+        return isNewDatabase()
+                ? Set.of()
+                : Store.answer(connection.store().records().names(), connection.store());
+    }
+
+    private boolean isNewDatabase() throws IOException {
+        return arguments.has(Database.OPTION) && Database.isUnused(arguments);
+    }
+
+    private String firstColour(Set<String> names) throws IOException, RefusedException {
+        if (chosen != null) {
+            return chosen;
+        }
+        boolean mayBeMistyped = arguments.has(Database.OPTION)
+                ? !isNewDatabase()
+                : names.stream().anyMatch(name -> name.startsWith(RECORD));
+        if (mayBeMistyped) {
+            throw new RefusedException("the store is in use, but has no blue-green service " + service
+                    + "; check --service and --cluster, or add --to blue for its first deployment");
+        }
+        return "blue";
+    }
+
+    private String nextColour(StoredSwitch record) throws RefusedException {
+        String colour = chosen == null || record.open().isPresent() ? SwitchCommand.idleColour(record) : chosen;
+        if (colour.equals(record.live())) {
+            throw new RefusedException(colour + " is live, and a deployment would stop it; leave out --to");
+        }
+        return colour;
+    }
+
+    /** Returns the ids of the processes that have reported, each after a space. */
+    private String processes(Set<String> names) throws IOException {
+        StringBuilder ids = new StringBuilder();
+        for (String name : names) {
+            if (name.startsWith(RECORD + service + ":")) {
+                Optional<VersionedRecord> report =
+                        Store.answer(connection.store().records().read(name), connection.store());
+                Properties fields = new Properties();
+                fields.load(new StringReader(report.map(one -> new String(one.content(), StandardCharsets.UTF_8))
+                        .orElse("")));
+                ids.append(' ').append(fields.getProperty("process", ""));
+            }
+        }
+        return ids.toString();
+    }
+
+    /** Repeats the request until the trial has begun, also by itself, or none is needed. */
+    private StoredSwitch begin(ConfigurationStore store, String request, String colour, long known)
+            throws IOException, RefusedException {
+        StoredSwitch record = StoredSwitch.read(store, service);
+        while (trial(record, colour, known) == null) {
+            SwitchRequest answer = new SwitchRequests(store, service).ask(State.DEPLOYED, request);
+            record = StoredSwitch.read(store, service);
+            if ((answer.state() == State.DONE && record.live().equals(colour))
+                    || trial(record, colour, known) != null) {
+                break;
+            } else if (answer.state() == State.REFUSED && !answer.text().contains(SwitchRequest.DEPLOYING)) {
+                throw new IOException(colour + " was deployed, but not tried: " + answer.text());
+            }
+            waitFor(
+                    answer.waits()
+                            ? "no instance answers; those of earlier releases do not know --deploy"
+                            : answer.text());
+            record = StoredSwitch.read(store, service);
+        }
+        return record;
+    }
+
+    private static @Nullable Step trial(StoredSwitch record, String colour, long known) {
+        return record.history().stream()
+                .filter(step -> step.number() > known
+                        && step.step() == SwitchStep.PREPARE
+                        && step.to().equals(colour))
+                .reduce((earlier, later) -> later)
+                .orElse(null);
+    }
+
+    private void waitFor(String why) throws IOException {
+        long now = environment.nanoTime();
+        if (now - deadlineNanos >= 0) {
+            throw new IOException("no switch has begun within " + START.toMinutes() + " min: " + why
+                    + "; see the logs of the new instances");
+        } else if (!why.equals(shown) || now - shownNanos >= REMINDER.toNanos()) {
+            output.say("waiting: " + why);
+            shown = why;
+            shownNanos = now;
+        }
+        SwitchWait.pause(environment, POLL);
+    }
+}
