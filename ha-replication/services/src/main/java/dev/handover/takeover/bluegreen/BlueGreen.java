@@ -310,8 +310,8 @@ public final class BlueGreen implements AutoCloseable {
     }
 
     /**
-     * Returns the release and the findings if work that the bake time could not judge, such as a nightly job, has turned
-     * out worse after the commit. Nothing goes back without {@link #rollBack}.
+     * Returns the release and the findings if work that the bake time could not judge, such as a nightly job, has
+     * turned out worse after the commit. Nothing goes back without {@link #rollBack}.
      */
     public Optional<String> regression() {
         return Optional.of(regression).filter(text -> !text.isEmpty());

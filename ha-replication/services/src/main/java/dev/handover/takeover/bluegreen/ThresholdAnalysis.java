@@ -5,7 +5,9 @@ import dev.handover.takeover.bluegreen.SwitchAnalysis.Verdict;
 import java.time.Duration;
 
 /**
- * An analysis of all requests together, for uniform traffic. It rejects the new version when its requests prove that it is worse than the old one by more
+ * An analysis of all requests together, for uniform traffic.
+ *
+ * <p>It rejects the new version when its requests prove that it is worse than the old one by more
  * than a margin, and not by chance. Of 100 switches between equal versions, 99 are committed. A version that fails 5 %
  * more requests or takes 1.5 times as long is rolled back after a few hundred requests.
  *
