@@ -7,21 +7,22 @@ import dev.handover.Tier;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Finding;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Verdict;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The rates of the default analysis on traffic that is not uniform. {@code -Dreplay.trace=FILE} plays a {@linkplain
- * Trace#read file} instead. {@code -Dreplay.seed=N} and {@code -Dreplay.switches=N} vary the generated traces.
+ * Trace#read file}, too. {@code -Dreplay.seed=N} and {@code -Dreplay.switches=N} vary the generated traces.
  */
 @Tag(Tier.SLOW)
 class ReplayTest {
@@ -30,7 +31,6 @@ class ReplayTest {
     @ParameterizedTest
     @Tag(Repetitions.TAG)
     @CsvSource({"steady,95", "bursts,95", "blips,95", "quiet,80"})
-    @DisabledIfSystemProperty(named = "replay.trace", matches = ".+")
     void shouldKeepEqualVersionsAndRollBackBadOnes(String kind, int percent) {
         Trace trace = Trace.generate(kind, Long.getLong("replay.seed", 1));
         int switches = Integer.getInteger("replay.switches", Repetitions.of(10, 200));
@@ -44,7 +44,6 @@ class ReplayTest {
     @Tag(Repetitions.TAG)
     @Tag(Tier.EXTENDED)
     @ValueSource(strings = {"outages", "slow spells", "visits"})
-    @DisabledIfSystemProperty(named = "replay.trace", matches = ".+")
     void shouldKeepEqualVersionsOnRoughTraffic(String kind) {
         Trace trace = Trace.generate(kind, Long.getLong("replay.seed", 1));
         int switches = Integer.getInteger("replay.switches", Repetitions.of(10, 200));
@@ -53,9 +52,24 @@ class ReplayTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "replay.trace", matches = ".+")
-    void shouldPrintTheCountsOfAFile() throws IOException {
-        String file = System.getProperty("replay.trace");
+    void shouldPlayAFile(@TempDir Path directory) throws IOException {
+        Path file = Files.write(
+                directory.resolve("trace.csv"),
+                IntStream.range(0, 4 * 3600)
+                        .mapToObj(i -> 500L * i + ",GET /" + i % 2 + ",200,9000")
+                        .toList());
+        Trace trace = Trace.read(file);
+
+        assertThat(rolledBack("sample", trace, "equal", 1)).isZero();
+        assertThat(rolledBack("sample", trace, "route-fails", 1)).isOne();
+
+        String own = System.getProperty("replay.trace");
+        if (own != null) {
+            printCounts(own);
+        }
+    }
+
+    private static void printCounts(String file) throws IOException {
         Trace trace = Trace.read(Path.of(file));
 
         assertThat(trace.moments(1))
