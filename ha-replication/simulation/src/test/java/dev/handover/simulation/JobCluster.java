@@ -4,6 +4,7 @@ import dev.handover.Registration;
 import dev.handover.coordination.InMemoryRecords;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
+import dev.handover.coordination.VersionedRecord;
 import dev.handover.jobs.internal.Candidacy;
 import dev.handover.jobs.internal.CronSchedule;
 import dev.handover.jobs.internal.Job;
@@ -33,6 +34,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -251,6 +253,8 @@ final class JobCluster implements AutoCloseable {
         final JobLeadership leadership;
         final Map<Method, Job> jobs = new LinkedHashMap<>();
         final JobEngine engine;
+        /** The last value of each record that a read or a watch has brought to this instance. */
+        final Map<String, VersionedRecord> seen = new LinkedHashMap<>();
         /** Whether all threads of its scheduler are occupied for good. */
         boolean isStuck;
 
@@ -388,6 +392,11 @@ final class JobCluster implements AutoCloseable {
             }
         }
 
+        private Optional<VersionedRecord> see(String key, Optional<VersionedRecord> found) {
+            found.ifPresent(value -> seen.put(key, value));
+            return found;
+        }
+
         private RecordStore connect() {
             BooleanSupplier isReachable = () -> storeAnswers && process.isAlive();
             RecordStore connection = records.connect(isReachable);
@@ -397,10 +406,17 @@ final class JobCluster implements AutoCloseable {
                     return CompletableFuture.completedFuture(now().toEpochMilli());
                 }
                 if (method.getName().equals("watch")) {
-                    return method.invoke(connection, arguments);
+                    @SuppressWarnings("unchecked") // the parameter of RecordStore.watch
+                    var listener = (Consumer<Optional<VersionedRecord>>) arguments[1];
+                    String key = (String) arguments[0];
+                    return connection.watch(key, found -> listener.accept(see(key, found)));
                 }
                 if (!process.isAlive()) {
                     return new CompletableFuture<>();
+                }
+                if (method.getName().equals("read")) {
+                    String key = (String) arguments[0];
+                    return connection.read(key).thenApply(found -> see(key, found));
                 }
                 CompletableFuture<?> answer = (CompletableFuture<?>) method.invoke(connection, arguments);
                 boolean isWrite = method.getName().equals("compareAndSet");

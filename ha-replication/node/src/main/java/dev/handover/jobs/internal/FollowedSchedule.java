@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 final class FollowedSchedule {
     private static final Logger LOG = Loggers.of(FollowedSchedule.class);
     /** A job that has no leader for longer is not in a failover or a switch. */
-    private static final Duration LONGEST_VACANCY = Duration.ofMinutes(2);
+    static final Duration LONGEST_VACANCY = Duration.ofMinutes(2);
 
     /**
      * What an instance knows of the time before its term.
@@ -38,6 +38,9 @@ final class FollowedSchedule {
     private Instant passed;
     /** The first tick that has found no leader; null while there is one. */
     private @Nullable Instant unled;
+
+    /** The last tick that must not run twice; null if there was none. */
+    private @Nullable Instant witnessed;
 
     private boolean hasWarned;
     /** Since when only a colour that is not live has the job; null while that is not so. */
@@ -76,6 +79,7 @@ final class FollowedSchedule {
         Instant tick = schedule.latest(passed, now);
         if (tick != null) {
             passed = tick;
+            witnessed = schedule instanceof CronSchedule && plan.catchUp() == null && !plan.isFrequent() ? tick : null;
         }
         noteIdleness(now);
         if (isUnled() && !controls.isPaused() && !job.leadership().isHeldBack()) {
@@ -89,6 +93,9 @@ final class FollowedSchedule {
         }
         if (view != null && !job.leadership().isSuspended()) {
             view.update(controls.news(), ofLeader() != null);
+            if (witnessed != null) {
+                view.witness(witnessed);
+            }
         }
     }
 

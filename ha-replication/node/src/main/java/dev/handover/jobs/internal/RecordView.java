@@ -1,5 +1,6 @@
 package dev.handover.jobs.internal;
 
+import dev.handover.Registration;
 import dev.handover.coordination.RecordStore;
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
@@ -17,7 +18,7 @@ final class RecordView {
     private static final Duration LONGEST_AGE = Duration.ofMinutes(1);
 
     /** @param time of the reading, by this instance's clock */
-    record Seen(RecordName name, ScheduleRecord record, Instant time) {}
+    record Seen(RecordName name, String key, ScheduleRecord record, Instant time) {}
 
     private final RecordStore records;
     private final List<RecordName> names;
@@ -27,6 +28,7 @@ final class RecordView {
     // Guarded by this:
     private long askedNanos;
     private long news;
+    private @Nullable Registration watch;
 
     RecordView(RecordStore records, List<RecordName> names, Environment environment, Consumer<RunHistory> onHistory) {
         this.records = records;
@@ -43,6 +45,27 @@ final class RecordView {
     synchronized void forget() {
         seen = null;
         askedNanos = 0;
+        unwatch();
+    }
+
+    /**
+     * Watches the record until a reading shows this tick. After a restore, the store's client writes back what it has
+     * seen, so the tick's claim survives even if its leader does not. A lasting watch would burden a database's polls.
+     */
+    synchronized void witness(Instant tick) {
+        Seen last = seen;
+        if (last == null || !last.record.progress().position().isBefore(tick)) {
+            unwatch();
+        } else if (watch == null) {
+            watch = records.watch(last.key, stored -> {});
+        }
+    }
+
+    synchronized void unwatch() {
+        if (watch != null) {
+            watch.close();
+            watch = null;
+        }
     }
 
     /**
@@ -86,7 +109,7 @@ final class RecordView {
         }
         return RecordReading.read(records, candidates).thenAccept(reading -> {
             ScheduleRecord record = reading.record();
-            seen = record == null ? null : new Seen(reading.name(), record, environment.now());
+            seen = record == null ? null : new Seen(reading.name(), reading.key(), record, environment.now());
             if (record != null) {
                 onHistory.accept(record.history());
             }

@@ -464,6 +464,9 @@ final class ScheduledRuns implements DueRuns {
     /** Begins no further run. One that has begun goes on. */
     synchronized void close(boolean isCancelled) {
         timer.close();
+        if (view != null) {
+            view.unwatch();
+        }
         ScheduleTerm term = state.term();
         if (term != null && isCancelled) {
             term.cancel();
