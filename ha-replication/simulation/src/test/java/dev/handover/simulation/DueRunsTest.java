@@ -60,6 +60,37 @@ class DueRunsTest extends JobScenario {
         assertThat(bill.ticks).extracting(Tick::due).containsExactly(time(3600));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReportATickThatALeaderWithoutRecordsMayHaveRun(boolean hasRecord) {
+        var standby = start();
+        cluster.lead(hasRecord ? standby : null);
+        at(10);
+        cluster.lead(cluster.start(false, ZERO)); // stores nothing here, like the other site
+        at(3000);
+        cluster.lead(null); // a broken link looks the same
+        at(4000);
+        cluster.lead(standby);
+        at(7300);
+
+        assertThat(bill.runs).containsExactly("i1 7200");
+        assertThat(outcomes()).containsExactly(Outcome.SUCCEEDED, Outcome.MISSED);
+    }
+
+    @Test
+    void shouldRepeatNoTickWhenARenamingIsRolledBack() {
+        cluster.lead(start());
+        cluster.methods.clear();
+        Scripted renamed = new Scripted("invoice");
+        deployAt(100);
+        cluster.methods.set(0, bill);
+        deployAt(4000);
+        at(7300);
+
+        assertThat(renamed.runs).containsExactly("i2 3600");
+        assertThat(bill.runs).containsExactly("i3 7200");
+    }
+
     /** Adds a job with its own name, which occupies the only thread for this time. */
     private Scripted occupying(String name, int second, int seconds) {
         cluster.threads = 1;

@@ -66,6 +66,11 @@ final class JobControls {
         return listing != null && listing.store().wasListed(instance);
     }
 
+    /** Returns whether that instance is known to have had this job, even if it has just left. */
+    boolean wasScheduledBy(String instance) {
+        return listing != null && listing.store().hasScheduled(instance, id);
+    }
+
     /** Notes that this instance's settings apply from now on. */
     void lead() {
         environment.timers().execute(describe);

@@ -101,6 +101,7 @@ final class ScheduleTerm {
             beginInterval(interval, start);
         } else {
             beginCron(start, presence.downUntil());
+            giveUpUnknown(schedule, null, start);
         }
     }
 
@@ -172,6 +173,7 @@ final class ScheduleTerm {
             if (window == null && downUntil != null) {
                 giveUpUntil(cron, downUntil, "no instance with the job was running");
             }
+            giveUpUnknown(cron, record, start);
             due = cron.latest(progress.position(), now());
             if (window == null && due != null) {
                 giveUpUntil(cron, due.minusNanos(1), OVERTAKEN);
@@ -183,7 +185,33 @@ final class ScheduleTerm {
             progress = progress.rescheduled(schedule);
             if (schedule instanceof CronSchedule) {
                 beginCron(start, downUntil);
+                giveUpUnknown(schedule, record, start);
             }
+        }
+    }
+
+    /**
+     * Gives up the ticks that may have run without a trace in this record: on a leader that stores nothing here and was
+     * out of sight, or under another name in a release without this job. Those of the failover itself stay due.
+     */
+    private void giveUpUnknown(Schedule times, @Nullable ScheduleRecord record, Instant start) {
+        JobLeadership.Predecessor predecessor = job.leadership().predecessor();
+        if (plan.catchUp() != null || controls.isPaused() || predecessor == null) {
+            return;
+        }
+        String leader = predecessor.name();
+        Instant until = predecessor.until();
+        boolean isRecorded = record != null
+                && (record.isOf(leader)
+                        || (until != null && !record.progress().position().isBefore(until)));
+        if (!isRecorded && !controls.wasScheduledBy(leader)) {
+            Instant known = controls.keepsRecords(leader)
+                    ? start
+                    : now().minus(job.leadership().ledFor());
+            giveUpUntil(
+                    times,
+                    known.minus(FollowedSchedule.LONGEST_VACANCY),
+                    "the last leader (" + leader + ") has kept no record of this job here, and may have done its work");
         }
     }
 
