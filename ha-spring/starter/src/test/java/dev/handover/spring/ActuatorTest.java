@@ -19,6 +19,7 @@ import dev.handover.spring.internal.actuator.HandoverEndpoint;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import dev.handover.takeover.partition.Partitions;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -249,7 +250,11 @@ class ActuatorTest {
                     .anyMatch(line -> line.contains("a handed over to b")));
             begin = System.nanoTime();
         }
-        Await.get(end);
+        // Tomcat's drain does not wait for the last, empty chunk. A page reconnects with or without it.
+        Throwable cut = Await.get(end.handle((ended, failure) -> failure));
+        if (cut != null) {
+            assertThat(cut).hasRootCauseInstanceOf(EOFException.class);
+        }
         assertThat(Duration.ofNanos(System.nanoTime() - begin))
                 .as("a stop waits for no page: 30 s, if the web server did")
                 .isLessThan(Duration.ofSeconds(20));
