@@ -73,6 +73,12 @@ final class ApplyFlow {
         fetchId = 0;
     }
 
+    /** E3: passes on later entries again, because they were replaced. They are barriers, which change no state. */
+    void continueAfter(long index) {
+        handedIndex = Math.min(handedIndex, index);
+        fetchId = 0;
+    }
+
     void applied(long index) {
         appliedIndex = Math.max(appliedIndex, index);
         state.applier.applied(index);

@@ -3,6 +3,7 @@ package dev.handover.replication.protocol;
 import dev.handover.Configuration;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.VersionedConfiguration;
+import dev.handover.replication.protocol.internal.state.ElectionIds;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -75,6 +76,7 @@ final class ConfigurationChanges {
                 agreeOnLeases();
                 agreeOnSpare();
                 raiseMinInSync();
+                recordLease();
             }
         } else if (policy.mayRemove(gone, group.followers.values(), agent)
                 && quorum.mayChangeTo(remaining, group.configuration.spare())) {
@@ -126,6 +128,18 @@ final class ConfigurationChanges {
                     inSync,
                     wanted,
                     wanted == 0 ? "commits wait for all replicas" : "commits do not wait for the slowest replica");
+        }
+    }
+
+    /** E2: lets any replica continue an election that this leader has got from one without a lease. */
+    private void recordLease() {
+        Configuration present = group.configuration;
+        if (state.recordsLease()
+                && !ElectionIds.isLeased(present)
+                && present.spare() == 0
+                && quorum.isServing()
+                && agent.proposal() == null) {
+            propose(present.inSync(), 0, "the leader has a store lease");
         }
     }
 

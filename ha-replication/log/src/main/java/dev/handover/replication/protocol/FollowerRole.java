@@ -198,7 +198,7 @@ final class FollowerRole {
         gone = false;
         upToDateNanos = resting ? state.now : upToDateNanos;
         resting = false;
-        leadersCommit = Math.max(leadersCommit, append.commitIndex());
+        leadersCommit = Math.max(state.isElection ? 0 : leadersCommit, append.commitIndex()); // E3: it can fall
         boolean newRound = append.round() > round;
         round = Math.max(round, append.round());
         long known = state.log.firstIndex() - 1;

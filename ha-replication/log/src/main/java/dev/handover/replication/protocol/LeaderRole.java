@@ -652,7 +652,7 @@ final class LeaderRole {
             return "stopped before it had appended anything as leader";
         }
         boolean committed = state.commitIndex == state.log.lastIndex();
-        boolean applied = state.apply.appliedIndex() == state.commitIndex;
+        boolean applied = state.apply.appliedIndex() >= state.commitIndex; // more only after E3
         if (committed && applied) {
             return "everything up to " + state.commitIndex + " is committed on " + group.configuration.inSync();
         }

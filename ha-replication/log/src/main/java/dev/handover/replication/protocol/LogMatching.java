@@ -31,6 +31,9 @@ final class LogMatching {
         }
         long cut = entries.get(first).index();
         if (cut <= state.log.lastIndex()) {
+            if (cut <= state.commitIndex && state.isElection) {
+                state.forgetCommitsFrom(cut); // E3: a leader may have begun without them
+            }
             if (cut <= state.commitIndex) { // R3: committed entries are never truncated
                 throw new InvariantViolation("the leader of epoch " + epoch + " would cut the log at " + cut
                         + ", but everything up to " + state.commitIndex + " is committed");

@@ -11,6 +11,7 @@ package dev.handover.replication.protocol;
  * @param spare whether commits do without the slowest member (R28)
  * @param replicas limit for the size of the in-sync set (R29), or {@link ReplicaLimit#NONE}
  * @param moves shared by the groups of a node, which take turns in moving to preferred leaders (R23)
+ * @param isElection whether the group has no state, and the replica needs a store lease (E1 to E3)
  */
 public record ReplicaSetup(
         long restAfterNanos,
@@ -18,7 +19,19 @@ public record ReplicaSetup(
         Durability durability,
         SpareSetting.Wish spare,
         int replicas,
-        PreferredMoves moves) {
+        PreferredMoves moves,
+        boolean isElection) {
+
+    /** Creates the setup of a replica that is not that of an election. */
+    public ReplicaSetup(
+            long restAfterNanos,
+            boolean watchesApplier,
+            Durability durability,
+            SpareSetting.Wish spare,
+            int replicas,
+            PreferredMoves moves) {
+        this(restAfterNanos, watchesApplier, durability, spare, replicas, moves, false);
+    }
     /** Returns the setup of a durable replica that never rests, and whose commits wait for all replicas. */
     public static ReplicaSetup plain() {
         return plain(SpareSetting.Wish.NEVER);
@@ -37,6 +50,7 @@ public record ReplicaSetup(
             state.applier.watch();
         }
         state.durability = durability;
+        state.isElection = isElection;
         if (durability != Durability.DISK) {
             state.storeLease.require();
         }

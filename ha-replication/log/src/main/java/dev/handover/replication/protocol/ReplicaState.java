@@ -4,6 +4,7 @@ import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.Role;
+import dev.handover.replication.protocol.internal.state.ElectionIds;
 import dev.handover.replication.protocol.internal.state.Grants;
 import dev.handover.replication.protocol.internal.state.LentLeases;
 import dev.handover.replication.protocol.internal.state.OwnDisk;
@@ -56,6 +57,9 @@ final class ReplicaState {
     Set<NodeId> withoutStore = Set.of();
 
     Durability durability = Durability.DISK;
+
+    /** E1: the log has only barriers, and a leader needs the store lease. */
+    boolean isElection;
 
     long now;
     long wallMillis;
@@ -153,6 +157,23 @@ final class ReplicaState {
         return connected.contains(id.node()) && (present == null || present.equals(id));
     }
 
+    /** E2: returns whether the proposals of this replica record the lease. Those of L5 record something else. */
+    boolean recordsLease() {
+        return isElection && !WriteThroughIds.always(self);
+    }
+
+    private UUID nonceAfter(Configuration base, ReplicaId leader) {
+        return recordsLease() && ElectionIds.isLeasedAfter(base, leader, self) && !WriteThroughIds.always(base.leader())
+                ? ElectionIds.tagged(ids.get()) // E2: no leader can serve without a lease
+                : WriteThroughIds.nonceAfter(base, base.epoch() + 1, ids.get()); // L5: counts epochs of write-through
+    }
+
+    /** E3: gives up committed barriers, because the leader has begun without them. */
+    void forgetCommitsFrom(long index) {
+        commitIndex = index - 1;
+        apply.continueAfter(commitIndex);
+    }
+
     /** R20: returns the next configuration of a leader, with a higher feature level. */
     Configuration raised(Configuration base, int featureLevel) {
         return new Configuration(
@@ -162,7 +183,7 @@ final class ReplicaState {
                 base.inSync(),
                 base.minInSync(),
                 featureLevel,
-                WriteThroughIds.nonceAfter(base, base.epoch() + 1, ids.get()), // L5: counts epochs of write-through
+                nonceAfter(base, base.leader()),
                 "feature level " + base.featureLevel() + " to " + featureLevel,
                 base.leaseNanos(),
                 base.removed(),
@@ -178,7 +199,7 @@ final class ReplicaState {
                 inSync,
                 base.minInSync(),
                 base.featureLevel(),
-                WriteThroughIds.nonceAfter(base, base.epoch() + 1, ids.get()), // L5: counts epochs of write-through
+                nonceAfter(base, leader),
                 why,
                 base.leaseNanos(),
                 base.removed(),

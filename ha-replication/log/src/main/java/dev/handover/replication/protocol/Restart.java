@@ -107,7 +107,7 @@ final class Restart {
         }
         boolean leads = configuration.leader().equals(state.self);
         long shared = state.lineage != null && state.lineage.equals(next.origin()) ? next.sharedIndex() : 0;
-        if (!leads && state.commitIndex > shared) {
+        if (!leads && state.commitIndex > shared && !state.isElection) { // E3: barriers can be replaced
             throw new Fault("The group has continued without this instance, from an older state: this replica has"
                     + " applied entries up to " + state.commitIndex + ", and the new history (epoch "
                     + configuration.epoch() + ") shares only those up to " + shared

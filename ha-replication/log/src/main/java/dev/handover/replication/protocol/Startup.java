@@ -3,6 +3,7 @@ package dev.handover.replication.protocol;
 import dev.handover.Configuration;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VersionedConfiguration;
+import dev.handover.replication.protocol.internal.state.ElectionIds;
 import dev.handover.replication.protocol.internal.state.Fault;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -118,7 +119,7 @@ final class Startup {
                         List.of(state.self),
                         state.options.minInSync(),
                         Math.min(state.options.featureLevel(), FeatureLevels.NEWEST),
-                        state.ids.get(),
+                        state.recordsLease() ? ElectionIds.tagged(state.ids.get()) : state.ids.get(),
                         "new group",
                         state.options.leases().periodNanos()));
     }

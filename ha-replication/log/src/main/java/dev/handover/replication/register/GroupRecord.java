@@ -173,7 +173,8 @@ public record GroupRecord(@Nullable VersionedConfiguration stored, Map<ReplicaId
 
     // ---- bytes
 
-    byte[] toBytes() {
+    /** Returns the content of the register. */
+    public byte[] toBytes() {
         int spare = stored == null ? 0 : stored.configuration().spare();
         ByteWriter out = new ByteWriter().u8(spare == 0 ? FORMAT : WITH_SPARE).bool(stored != null);
         if (stored != null) {

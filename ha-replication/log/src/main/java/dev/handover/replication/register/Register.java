@@ -16,6 +16,11 @@ public record Register(Ballot ballot, UUID process, long change, int version, by
     /** A register that was never written. */
     public static final Register NONE = new Register(Ballot.NONE, Ballot.NONE.process(), 0, -1, null);
 
+    /** Returns a value of a store without ballots. */
+    public static Register of(int version, byte[] content) {
+        return new Register(Ballot.NONE, Ballot.NONE.process(), 0, version, content);
+    }
+
     /** Returns the same value in another ballot. */
     Register in(Ballot next) {
         return new Register(next, process, change, version, content);

@@ -29,8 +29,12 @@ final class CoreBench {
     private long nextId;
 
     CoreBench(ReplicaId self, RecoveredReplica recovered, ProtocolOptions options) {
+        this(self, recovered, options, ReplicaSetup.plain());
+    }
+
+    CoreBench(ReplicaId self, RecoveredReplica recovered, ProtocolOptions options, ReplicaSetup setup) {
         this.self = self;
-        core = new ReplicaProtocol(options, self, recovered, () -> new UUID(self.hashCode(), ++nextId));
+        core = new ReplicaProtocol(options, setup, self, recovered, () -> new UUID(self.hashCode(), ++nextId));
         tick(0);
         step(new Event.Start());
     }

@@ -16,6 +16,7 @@ class MutationSnippetsTest {
         "dev.handover.replication.simulator.Mutation#ALL",
         "dev.handover.replication.simulator.SpareMutations#ALL",
         "dev.handover.replication.simulator.FollowerLeaseMutations#ALL",
+        "dev.handover.replication.simulator.ElectionMutations#ALL",
         "dev.handover.replication.simulator.RegisterMutations#ALL"
     })
     void shouldFitTheCore(Mutation mutation) throws IOException {

@@ -29,7 +29,12 @@ class MutationTest {
             "R30", "R33");
 
     private static List<Mutation> all() {
-        return Stream.of(Mutation.ALL, SpareMutations.ALL, FollowerLeaseMutations.ALL, RegisterMutations.ALL)
+        return Stream.of(
+                        Mutation.ALL,
+                        SpareMutations.ALL,
+                        FollowerLeaseMutations.ALL,
+                        ElectionMutations.ALL,
+                        RegisterMutations.ALL)
                 .flatMap(List::stream)
                 .toList();
     }

@@ -24,7 +24,23 @@ import org.jspecify.annotations.Nullable;
  * was stored.
  */
 public final class RestartRules {
+    /** Added to the epoch after a rollback, for the configurations that no running node has seen. */
+    private static final long LOST_EPOCHS = 1_000;
+
     private RestartRules() {}
+
+    /**
+     * D4: returns the epoch of a new beginning.
+     *
+     * @param floor from the clock. It keeps tokens growing if the store was restored while no instance ran
+     */
+    public static long firstEpoch(DisposableGroup group, long highestKnown, long floor) {
+        Notice notice = group.notice();
+        long highest = notice != null && notice.isRollback()
+                ? Math.max(notice.lostEpoch(), highestKnown) + LOST_EPOCHS
+                : highestKnown;
+        return Math.max(highest + 1, floor); // D4: a higher epoch
+    }
 
     /**
      * The content of a disposable group's register.
@@ -241,8 +257,8 @@ public final class RestartRules {
     }
 
     private static byte @Nullable [] recordWith(State now, Configuration next) {
-        byte[] plain = now.group().plain().length == 0 ? null : now.group().plain();
-        Register inner = new Register(Register.NONE.ballot(), Register.NONE.process(), 0, 0, plain);
+        byte[] plain = now.group().plain();
+        Register inner = plain.length == 0 ? Register.NONE : Register.of(0, plain);
         return GroupRecord.compareAndSet(now.version(), next).apply(inner).content();
     }
 
