@@ -76,6 +76,7 @@ public final class OpsServer implements Expiring, AutoCloseable {
     private final Channel listener;
     private final Registration changes;
     private final @Nullable OpsAccess access;
+    private final Registration withNode;
 
     private OpsServer(Builder options) throws IOException {
         this.options = options;
@@ -116,6 +117,7 @@ public final class OpsServer implements Expiring, AutoCloseable {
                 loop.one().execute(events::send);
             }
         });
+        withNode = options.model.closeWithNode(this);
     }
 
     private void closeAccess() {
@@ -151,9 +153,13 @@ public final class OpsServer implements Expiring, AutoCloseable {
         return tls.expiries();
     }
 
-    /** Closes the port and all connections, and ends the threads. Closing twice has no effect. */
+    /**
+     * Closes the port and all connections, and ends the threads. Closing the node calls it. Closing twice has no
+     * effect.
+     */
     @Override
     public void close() {
+        withNode.close();
         changes.close();
         closeAccess();
         listener.close();

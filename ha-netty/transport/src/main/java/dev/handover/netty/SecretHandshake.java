@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 final class SecretHandshake {
     /** The only text that a stranger is sent. */
     static final String REQUIRED =
-            "this port admits only processes that prove the secret from their cluster's database."
-                    + " Use the same database and cluster name on all nodes, and ha-admin with --database";
+            "this port admits only processes that prove the secret from their cluster's database or ZooKeeper."
+                    + " Use the same store and cluster name on all nodes, and ha-admin with --database or --zookeeper";
 
     /** The state after a frame. */
     enum Result {

@@ -15,6 +15,7 @@ import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.internal.NodeColours;
 import dev.handover.replication.internal.NodeEnvironments;
 import dev.handover.replication.internal.NodeJobPorts;
+import dev.handover.replication.internal.NodeParts;
 import dev.handover.replication.internal.NodeVetoes;
 import dev.handover.replication.internal.OpsChannels;
 import dev.handover.replication.internal.context.AnswerObserver;
@@ -78,6 +79,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
         NodeVetoes.install(node -> node.runtime.vetoes());
         NodeEnvironments.install(node -> node.runtime.environment());
         NodeJobPorts.install(node -> node.runtime.shutdown().jobs());
+        NodeParts.install(node -> node.runtime.shutdown().parts());
         NodeColours.install(node -> node.colours, node -> node.runtime.connected());
     }
 
@@ -114,6 +116,9 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      * HaNode node = HaNode.builder().database(dataSource, "orders").transport(NettyTransport.listen()).start();
      * }</pre>
      *
+     * <p>With ZooKeeper as its {@link Builder#configurationStore}, it has elections, jobs and blue-green, but no
+     * replicated data.
+     *
      * <p>Its groups are archived in the database, and the next instance continues from there when all have ended.
      * Nothing is lost if the last one was closed or killed, because an instance that is alone stores each write in the
      * database. If several are in sync and all are killed at once, the last second or two of changes are lost, unless
@@ -128,8 +133,9 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      * verified, which takes longer for a long log. The replica then recovers and catches up in the background, see
      * {@link ReplicatedLog#awaitInSync}.
      *
-     * @throws IllegalStateException if this node has already joined the group, or another running process has the id
-     *     and a group of this node. If that becomes known later, the replica stops itself, see {@link Builder#start}
+     * @throws IllegalStateException if this node is disposable and has no database, has already joined the group, or
+     *     another running process has the id and a group of this node. If that becomes known later, the replica stops
+     *     itself, see {@link Builder#start}
      * @throws UncheckedIOException if the log cannot be opened; the message has the reason
      * @throws dev.handover.ReplicaClosedException if the node is closed
      */
@@ -164,8 +170,8 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      * });
      * }</pre>
      *
-     * @param group name of the group; it must not be that of a group which any instance joins with a state machine. If
-     *     this node leads such a group, its replica stops at the first command of another node
+     * @param group name of the group; it must not be that of a group which any instance joins with a state machine.
+     *     This node's replica of such a group stops at the first command
      * @throws IllegalArgumentException if this is no valid name of a group
      */
     public GroupLeadership leadership(String group) {
@@ -507,14 +513,15 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
     }
 
     /**
-     * Ends the leader tasks, releases the shared locks, leaves all groups, then closes the transport and the
+     * Ends the jobs and leader tasks, and closes what was built on this node: blue-green, partitions, metrics, and the
+     * operations model and port. It releases the shared locks, leaves all groups, then closes the transport and the
      * configuration store. A leader transfers its group to the best of the other replicas, or announces its end if
      * there is none, and submitted commands are answered. This blocks for at most five times {@link
      * Builder#drainTimeout}, and for {@link Builder#jobPatience} if a job ignores its interrupt. The last disposable
-     * node also completes the archive, while that advances and for up to ten minutes. This method also closes the
-     * last in-sync copy of a group, unlike {@link #stop}. All futures complete, and no thread remains, except that of a
-     * task which ignores its interrupt. Closing twice has no effect. On one of the node's own threads (in a state
-     * machine, a listener, or a stage of a future) it begins the closing and returns.
+     * node also completes the archive, while that advances and for up to ten minutes. This method also closes the last
+     * in-sync copy of a group, unlike {@link #stop}. All futures complete, and no thread remains, except that of a task
+     * which ignores its interrupt. Closing twice has no effect. On one of the node's own threads (in a state machine, a
+     * listener, or a stage of a future) it begins the closing and returns.
      */
     @Override
     public void close() {

@@ -11,6 +11,7 @@ import dev.handover.io.IoErrors;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.internal.disposable.DisposableExtension;
 import dev.handover.replication.internal.disposable.TemporaryHome;
+import dev.handover.replication.internal.elections.ElectionRegisters;
 import dev.handover.replication.internal.extensions.ArchiveExtension;
 import dev.handover.replication.internal.extensions.ContinuityExtension;
 import dev.handover.replication.internal.extensions.MembersWithoutStore;
@@ -60,6 +61,7 @@ final class NodeAssembly {
                 node = home.id();
             }
             own = store(node).forNode(node, settings.cluster);
+            settings.layout.lacksRecords = lacksRecords(own);
             Transport wire = required("transport", settings.transport);
             if (settings.voters != null) {
                 settings.voters.defaultAddress(node).ifPresent(wire::defaultAddress);
@@ -120,16 +122,29 @@ final class NodeAssembly {
                 attach(runtime, directory, checked.persistence().further());
         ArchiveExtension archived =
                 attach(runtime, directory, checked.persistence().primary());
-        if (store instanceof PolledRegisters.Holder polled) {
-            runtime.attach(new MembersWithoutStore(polled.registers()));
+        PolledRegisters rows = store instanceof PolledRegisters.Holder polled ? polled.registers() : null;
+        PolledRegisters leased = checked.hasElectionRecord()
+                ? new ElectionRegisters(runtime.environment(), store, runtime::replica)
+                : home != null ? rows : null;
+        if (rows != null || leased != null) {
+            runtime.attach(new MembersWithoutStore(Objects.requireNonNullElse(rows, leased)));
         }
-        if (home != null && store instanceof PolledRegisters.Holder polled) {
-            runtime.attach(new DisposableExtension(runtime, polled.registers(), archived, home));
+        if (leased != null) {
+            runtime.attach(new DisposableExtension(runtime, leased, archived, home));
         }
         run(runtime);
         HaNode started = new HaNode(runtime, continuity, further != null ? further : archived);
         continuity.observe(started, settings.drills, settings.exit, settings.storage.reserveBytes());
         return started;
+    }
+
+    private static boolean lacksRecords(ConfigurationStore store) {
+        try {
+            store.records();
+            return false;
+        } catch (UnsupportedOperationException e) {
+            return true;
+        }
     }
 
     private NodeRuntime runtime(

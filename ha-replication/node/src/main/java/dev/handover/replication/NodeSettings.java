@@ -188,9 +188,9 @@ abstract class NodeSettings {
     }
 
     /**
-     * Sets how long the groups of a {@linkplain HaNode#builder() disposable} node serve while the database does not
-     * answer; default 30 s, from 5 s to 1 h. After all in-sync replicas were killed, the next instance waits for this
-     * time, a tenth more, and 10 s. A group keeps the longest lease of its nodes until all of them have ended.
+     * Sets how long elections, and all groups of a {@linkplain HaNode#builder() disposable} node, serve while the store
+     * does not answer; default 30 s, from 5 s to 1 h. After all in-sync replicas were killed, the next instance waits
+     * for this time, a tenth more, and 10 s. A group keeps the longest lease of its nodes until all of them have ended.
      *
      * <p>The lease also bounds a loss: writes are refused while the archive lacks changes of this age, or of 14 s more
      * than the archive's interval if that is longer.
@@ -255,8 +255,8 @@ abstract class NodeSettings {
 
     /**
      * Sets how long the leader of a job ({@link HaNode#leadership}) may be silent before another node begins the job;
-     * from 1 s to 10 min, or zero. The default is 10 s for a disposable node. For other nodes it is zero, with which
-     * {@link #failureTimeout} applies. The end of a process is noticed at once.
+     * from 1 s to 10 min, or zero. The default is 10 s, and zero with a second site. With zero, {@link #failureTimeout}
+     * applies. The end of a process is noticed at once.
      *
      * <p>A leader that is cut off interrupts its job after four fifths of this time. A stop waits this long for an
      * interrupted job. Use the same value on all nodes: the lowest one of the in-sync replicas counts. It does not

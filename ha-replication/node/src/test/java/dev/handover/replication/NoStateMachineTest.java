@@ -34,7 +34,7 @@ class NoStateMachineTest {
                         .as("applied once")
                         .isEqualTo("1");
                 assertThat(Await.value("a fault", () -> log.status().fault(), fault -> fault != null))
-                        .contains("node b has sent a command", "HaNode.leadership(\"g\")", "another name");
+                        .contains("has sent a command", "HaNode.leadership(\"g\")", "another name");
             }
         }
     }

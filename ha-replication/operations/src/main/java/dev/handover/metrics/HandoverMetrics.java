@@ -16,6 +16,7 @@ import dev.handover.replication.StateMachine;
 import dev.handover.replication.StoreStatus;
 import dev.handover.replication.internal.NodeColours;
 import dev.handover.replication.internal.NodeEnvironments;
+import dev.handover.replication.internal.NodeParts;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -67,8 +68,9 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
 
     private final HaNode node;
     private final List<Bound> bound = new ArrayList<>();
+    private Registration withNode = () -> {};
 
-    /** Creates the metrics of a node. They can be closed before or after the node. */
+    /** Creates the metrics of a node. Closing the node closes them. */
     public HandoverMetrics(HaNode node) {
         this.node = Objects.requireNonNull(node, "node");
     }
@@ -78,6 +80,9 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
     public void bindTo(MeterRegistry registry) {
         Bound next = new Bound(node, Objects.requireNonNull(registry, "registry"));
         synchronized (bound) {
+            if (bound.isEmpty()) {
+                withNode = NodeParts.closeWith(node, this);
+            }
             bound.add(next);
         }
         next.begin();
@@ -90,6 +95,7 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
         synchronized (bound) {
             all = List.copyOf(bound);
             bound.clear();
+            withNode.close();
         }
         all.forEach(Bound::close);
     }

@@ -19,6 +19,7 @@ import dev.handover.ops.internal.overview.Row;
 import dev.handover.ops.internal.verdict.Finding;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.internal.NodeEnvironments;
+import dev.handover.replication.internal.NodeParts;
 import dev.handover.replication.internal.OpsChannels;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import dev.handover.takeover.bluegreen.SwitchPlan;
@@ -102,6 +103,8 @@ public final class OpsModel implements AutoCloseable {
     /** Whether a critical dependency was down at the last sample. Used only by the model's thread. */
     private boolean outage;
 
+    private final Registration withNode;
+
     private OpsModel(HaNode node, Duration confirmTimeout, Duration reuse) {
         this.node = node;
         environment = NodeEnvironments.of(node);
@@ -121,6 +124,7 @@ public final class OpsModel implements AutoCloseable {
                 .thenComposeAsync(this::answer, responders)
                 .thenApply(Row::encode));
         sampler.start();
+        withNode = NodeParts.closeWith(node, this);
     }
 
     /**
@@ -401,9 +405,19 @@ public final class OpsModel implements AutoCloseable {
         return new OpsAccess(router, key);
     }
 
-    /** Ends the thread and all calls of listeners. Closing twice has no effect. */
+    /**
+     * Internal: has the node close something that uses this model. No release promises this method.
+     *
+     * @hidden
+     */
+    public Registration closeWithNode(AutoCloseable part) {
+        return NodeParts.closeWith(node, part);
+    }
+
+    /** Ends the thread and all calls of listeners. Closing the node calls it. Closing twice has no effect. */
     @Override
     public void close() {
+        withNode.close();
         events.close();
         questions.close();
         responders.shutdown();

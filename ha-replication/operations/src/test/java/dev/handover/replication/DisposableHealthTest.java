@@ -43,7 +43,9 @@ class DisposableHealthTest {
                 .transport(network.transport(process, host, 7101))
                 .storage(new StorageOptions(64 << 10, 0))
                 .start();
-        node.leadership("billing").runWhileLeading(leading -> runs.add(leading.epoch()));
+        node.join(GroupId.of("billing"), command -> new byte[0])
+                .leadership()
+                .runWhileLeading(leading -> runs.add(leading.epoch()));
         return node;
     }
 

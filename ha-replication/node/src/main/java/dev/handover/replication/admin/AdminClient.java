@@ -2,8 +2,11 @@ package dev.handover.replication.admin;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Registration;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.coordination.Member;
+import dev.handover.coordination.MemberAttributes;
 import dev.handover.internal.Environment;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.database.internal.DatabaseOrigin;
@@ -24,6 +27,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -74,9 +78,10 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /**
-     * Begins to connect to the nodes of this store. If it is a database, this first reads the secret without which its
-     * nodes admit no client. A node is then asked only when it has renewed its row, which shows that the database is
-     * not a copy of its own. That takes up to five more seconds with a node of an earlier release.
+     * Begins to connect to the nodes of this store. If it is a database or the nodes are disposable, this first reads
+     * the secret without which they admit no client. With a database, a node is asked only when it has renewed its row,
+     * which shows that the database is not a copy of its own. That takes up to five more seconds with a node of an
+     * earlier release.
      *
      * @param store not closed with this client; null if the nodes have no secret
      * @throws IOException if the transport cannot listen, or the secret cannot be read
@@ -99,16 +104,33 @@ public final class AdminClient implements AutoCloseable {
                 : null;
         nodes.keySet().forEach(node -> connections.put(node, new CompletableFuture<>()));
         try {
-            if (store instanceof PolledRegisters.Holder database) {
+            if (store != null && (store instanceof PolledRegisters.Holder || isAnyDisposable(store, nodes.keySet()))) {
                 List<byte[]> secrets =
-                        await(ClusterSecret.read(database.registers()), timeout, "the cluster's secret cannot be read");
-                transport.requireSecret(() -> secrets);
+                        await(ClusterSecret.read(environment, store), timeout, "the cluster's secret cannot be read");
+                if (table != null || !secrets.isEmpty()) {
+                    transport.requireSecret(() -> secrets);
+                }
             }
             transport.start(self, new Listener());
             transport.connectTo(new TreeMap<>(nodes));
         } catch (IOException | RuntimeException e) {
             transport.close();
             throw e;
+        }
+    }
+
+    private boolean isAnyDisposable(ConfigurationStore store, Set<NodeId> nodes) throws IOException {
+        if (store.voterStatus().isPresent()) {
+            return false;
+        }
+        CompletableFuture<List<Member>> first = new CompletableFuture<>();
+        Registration watch = store.membership().watch(first::complete);
+        try {
+            return await(first, timeout, "the nodes cannot be listed").stream()
+                    .anyMatch(member -> nodes.contains(member.node())
+                            && "true".equals(member.attributes().get(MemberAttributes.DISPOSABLE)));
+        } finally {
+            watch.close();
         }
     }
 

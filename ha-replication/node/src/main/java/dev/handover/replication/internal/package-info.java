@@ -23,6 +23,7 @@
  *   <li>{@code node}: what the groups share, and their start and end
  *   <li>{@code extensions}: attaches the archive and continuity
  *   <li>{@code writethrough}: commits that wait for the database
+ *   <li>{@code elections}: the record that keeps the notices and marks of all elections
  *   <li>{@code disposable}: the store lease and the restart of groups whose nodes have no lasting data
  *   <li>{@code recover}: what {@code ha-admin} does with the directories of stopped nodes after a disaster
  * </ol>

@@ -13,6 +13,7 @@ import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.internal.NodeColours;
 import dev.handover.replication.internal.NodeEnvironments;
+import dev.handover.replication.internal.NodeParts;
 import dev.handover.takeover.internal.TaskLoop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -109,6 +110,7 @@ public final class BlueGreen implements AutoCloseable {
     private boolean planFailed;
     private boolean ticking;
     private boolean again;
+    private volatile Registration withNode = () -> {};
 
     private BlueGreen(Instance instance, Builder settings) {
         this.instance = instance;
@@ -502,7 +504,7 @@ public final class BlueGreen implements AutoCloseable {
     }
 
     /**
-     * Ends the part of this instance; an open switch continues without it. Call it before the node is closed. It
+     * Ends the part of this instance; an open switch continues without it. Closing the node calls it. It
      * interrupts hooks and waits a few seconds for them at most. Closing twice has no effect.
      */
     @Override
@@ -510,6 +512,7 @@ public final class BlueGreen implements AutoCloseable {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
+        withNode.close();
         liveTasks.close();
         instance.loop().execute(() -> {
             watches.forEach(Registration::close);
@@ -747,6 +750,7 @@ public final class BlueGreen implements AutoCloseable {
                                     logs.isEmpty()));
             instance.claim().reportRunsTo(new ScheduledRunReports(traffic, version));
             BlueGreen started = new BlueGreen(instance, this);
+            started.withNode = NodeParts.closeWith(node, started);
             started.start(tick);
             return started;
         }

@@ -17,6 +17,7 @@ import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.NodeEnvironments;
+import dev.handover.replication.internal.NodeParts;
 import dev.handover.takeover.internal.TaskLoop;
 import dev.handover.takeover.partition.internal.PartitionOwners;
 import java.io.UncheckedIOException;
@@ -84,6 +85,7 @@ public final class Partitions implements AutoCloseable {
     private volatile List<PartitionStatus> lastTable = List.of();
     private final Draining draining;
     private @Nullable String lastFailure;
+    private volatile Registration withNode = () -> {};
 
     private Partitions(HaNode node, String name, Balancer.Settings settings) {
         this.node = node;
@@ -113,6 +115,7 @@ public final class Partitions implements AutoCloseable {
             joined = true;
         }
         thread.every(interval, this::tick);
+        withNode = NodeParts.closeWith(node, this);
     }
 
     private List<ReplicatedLog> replaceStandIns(List<ReplicatedLog> replicas) {
@@ -348,15 +351,16 @@ public final class Partitions implements AutoCloseable {
     }
 
     /**
-     * Stops the balancing by this instance. The replicas continue until the node is closed, which transfers what it
-     * leads; close this object first. Blocks for two seconds at most, and not on its own thread. Closing twice has no
-     * effect.
+     * Stops the balancing by this instance. The replicas continue until the node is closed, which calls this
+     * method and transfers what it leads. Blocks for two seconds at most, and not on its own thread. Closing twice has
+     * no effect.
      */
     @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
+        withNode.close();
         listeners.clear();
         thread.shutdownNow();
         draining.close();

@@ -42,6 +42,11 @@ public interface GroupExtension {
     /** Called before the replica starts, with the nodes that are connected already. On the event loop. */
     default void starts(List<NodeId> connected) {}
 
+    /** Stores what must precede the replica's first proposal. Called again if it fails. */
+    default CompletableFuture<?> beforeBoot() {
+        return CompletableFuture.completedFuture(true);
+    }
+
     /** Takes entries that were just committed. On the event loop. */
     default void committed(List<LogEntry> entries) {}
 

@@ -6,11 +6,13 @@ import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.internal.database.WriteThroughRows;
+import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.event.HaEvent;
 import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.context.GroupExtension;
+import dev.handover.replication.internal.elections.ElectionRegisters;
 import dev.handover.replication.internal.extensions.ArchiveExtension;
 import dev.handover.replication.internal.node.NodeExtension;
 import dev.handover.replication.internal.node.NodeRuntime;
@@ -31,6 +33,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -38,16 +42,23 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
-/** Attaches the rules of disposable groups to a node. Any thread. */
+/** Attaches the rules of disposable groups to a node: to all its groups, or only to its elections. Any thread. */
 public final class DisposableExtension implements NodeExtension {
+
     private static final Logger LOG = Loggers.of("dev.handover.replication");
+
     private static final long CHECK_MILLIS = 250;
     private static final long HOST_CHECK_SECONDS = 5;
     private static final int WORKERS = 4;
@@ -57,17 +68,28 @@ public final class DisposableExtension implements NodeExtension {
     private final Environment environment;
     private final PolledRegisters registers;
     private final @Nullable ArchiveExtension archive;
-    private final TemporaryHome home;
+
+    /** Null if the node has a data directory. */
+    private final @Nullable TemporaryHome home;
+
     private final ExecutorService workers;
     private final NetworkParts parts;
     private final EarlyNotices earlyNotices;
     private final Map<GroupId, OfGroup> groups = new ConcurrentSkipListMap<>();
     private final Map<GroupId, CompletableFuture<Boolean>> lastLogs = new ConcurrentHashMap<>();
-    private volatile List<Registration> registrations = List.of();
+    private final AtomicBoolean isWatching = new AtomicBoolean();
+    private final List<Registration> registrations = new CopyOnWriteArrayList<>();
 
-    /** Creates the extension, which removes the node's directory at the end. Attach it after the archive. */
+    /**
+     * Creates the extension, which removes the node's temporary directory at the end. Attach it after the archive.
+     *
+     * @param registers those of the database, or {@link ElectionRegisters}, which it closes
+     */
     public DisposableExtension(
-            NodeRuntime node, PolledRegisters registers, @Nullable ArchiveExtension archive, TemporaryHome home) {
+            NodeRuntime node,
+            PolledRegisters registers,
+            @Nullable ArchiveExtension archive,
+            @Nullable TemporaryHome home) {
         this.node = node;
         this.registers = registers;
         this.archive = archive;
@@ -80,13 +102,14 @@ public final class DisposableExtension implements NodeExtension {
 
     @Override
     public void start() {
-        Registration looks = environment.timers().every(CHECK_MILLIS, TimeUnit.MILLISECONDS, this::advance);
-        SharedHostWarning sharedHost = new SharedHostWarning();
-        Registration hosts = environment
-                .timers()
-                .every(HOST_CHECK_SECONDS, TimeUnit.SECONDS, () -> sharedHost.check(node.replicas()));
-        warnIfTableIsReplaced();
-        registrations = List.of(looks, hosts, registers.watchRollbacks(description -> rolledBack()));
+        if (home != null && node.options().topology().keepsState()) {
+            SharedHostWarning sharedHost = new SharedHostWarning();
+            registrations.add(environment
+                    .timers()
+                    .every(HOST_CHECK_SECONDS, TimeUnit.SECONDS, () -> sharedHost.check(node.replicas())));
+            warnIfTableIsReplaced();
+        }
+        registrations.add(registers.watchRollbacks(description -> rolledBack()));
         node.events().subscribe(event -> {
             OfGroup group = event instanceof HaEvent.ConfigurationChanged ? groups.get(event.group()) : null;
             if (group != null) {
@@ -100,7 +123,7 @@ public final class DisposableExtension implements NodeExtension {
         boolean isCutOff = false;
         for (OfGroup group : groups.values()) {
             group.advanceLeaseAndRestart();
-            isCutOff |= group.stepDown.isCutOff();
+            isCutOff |= home != null && group.stepDown.isCutOff();
         }
         parts.report(isCutOff);
     }
@@ -167,22 +190,82 @@ public final class DisposableExtension implements NodeExtension {
 
     @Override
     public GroupExtension groupJoined(Replica replica) {
-        lastLogs.put(replica.group(), replica.logWrites().closedWhole());
-        OfGroup group = new OfGroup(replica);
+        if (!replica.guarantees().hasStoreLease()) {
+            return GroupExtension.NONE;
+        } else if (isWatching.compareAndSet(false, true)) {
+            registrations.add(environment.timers().every(CHECK_MILLIS, TimeUnit.MILLISECONDS, this::advance));
+        }
+        if (home != null) {
+            lastLogs.put(replica.group(), replica.logWrites().closedWhole());
+        }
+        GroupRegister register = new GroupRegister(replica, registers);
+        OfGroup group = replica.guarantees().hasState() ? withState(replica, register) : election(replica, register);
         groups.put(replica.group(), group);
         return group;
     }
 
+    private OfGroup withState(Replica replica, GroupRegister register) {
+        RestartAttempt attempt = new RestartAttempt(replica, node.configurationStore(), register);
+        WriteThroughRows rows = attempt.loneRows();
+        return new WithState(
+                replica,
+                register,
+                attempt,
+                rows == null || archive == null ? null : new RowWriter(replica, rows, archive));
+    }
+
+    private OfGroup election(Replica replica, GroupRegister register) {
+        ElectionRestart attempt =
+                new ElectionRestart(replica, register, registers instanceof ElectionRegisters record ? record : null);
+        WriteThroughRows rows = attempt.rows();
+        return new Election(replica, register, attempt, rows == null ? null : new RowWriter(replica, rows, null));
+    }
+
     @Override
     public void groupsStop(Supplier<List<GroupId>> awaitInSync) {
+        if (groups.isEmpty()) {
+            return;
+        }
         List<GroupId> members = awaitInSync.get(); // the time for closing begins after their hand-overs
         LOG.debug("[{}] has stopped as a member of {}", node.self(), members);
         ClosingDeadline deadline = new ClosingDeadline(environment);
-        groups.values().forEach(group -> group.closing.closeIfLast(deadline));
+        List<CompletableFuture<?>> elections = new ArrayList<>();
+        List<WithState> others = new ArrayList<>();
         for (OfGroup group : groups.values()) {
+            if (group instanceof Election election) {
+                elections.add(election.attempt.closeIfLast());
+            } else if (group instanceof WithState other) {
+                others.add(other);
+            }
+        }
+        others.forEach(group -> group.closing.closeIfLast(deadline));
+        for (WithState group : others) {
             if (group.lastUpload != null) {
                 group.lastUpload.finish(deadline);
             }
+        }
+        awaitClosed(CompletableFuture.allOf(elections.toArray(CompletableFuture[]::new)), deadline);
+    }
+
+    /**
+     * The last voter that stops cannot store anything, and a log on disk needs no mark. So such a node hardly waits.
+     */
+    private void awaitClosed(CompletableFuture<?> elections, ClosingDeadline deadline) {
+        boolean isNeeded = node.options().topology().electsInMemory();
+        long nanos = home != null
+                ? deadline.leftNanos()
+                : node.options().timeouts().drain().toNanos() / (isNeeded ? 1 : 4);
+        try {
+            environment.get(elections, nanos, TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.atLevel(isNeeded ? Level.WARN : Level.DEBUG)
+                    .log(
+                            "[{}] cannot close its elections, because that was not confirmed in time ({})."
+                                    + " If no other instance runs, the next one waits for the store lease",
+                            node.self(),
+                            IoErrors.reason(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // the other steps of closing follow
         }
     }
 
@@ -190,6 +273,9 @@ public final class DisposableExtension implements NodeExtension {
     public void beforeThreadsEnd() {
         registrations.forEach(Registration::close);
         groups.values().forEach(OfGroup::leaves);
+        if (registers instanceof ElectionRegisters record) {
+            record.close();
+        }
         workers.shutdownNow();
         try {
             if (!workers.awaitTermination(WORKERS_END_SECONDS, TimeUnit.SECONDS)) {
@@ -202,48 +288,40 @@ public final class DisposableExtension implements NodeExtension {
 
     @Override
     public void close() {
-        home.close();
+        if (home != null) {
+            home.close();
+        }
     }
 
-    private final class OfGroup implements GroupExtension {
-        private final Replica replica;
-        private final GroupRegister register;
+    /** The lease and the restart, which all groups have. */
+    private abstract class OfGroup implements GroupExtension {
+
+        final Replica replica;
+        final GroupRegister register;
+
+        /** Null unless the marks are in the database's table. */
+        final @Nullable RowWriter writer;
+
         private final MinorityStepDown stepDown;
         private final StoreLeaseRenewal lease;
-        private final RestartAttempt attempt;
         private final GroupRestart restart;
-        private final GroupClosing closing;
-        /** Null if the group has nothing to lose. */
-        private final @Nullable LossBound bound;
-
-        /** Null if the group has nothing to lose. */
-        private final @Nullable UploadAfterFault lastUpload;
-        /** Null unless the archive is in the database. */
-        private final @Nullable RowWriter writer;
-        /** Null unless the group has state, and its archive is in the database. */
-        private final @Nullable WriteWindow window;
-
         private volatile @Nullable Registration observed;
 
-        OfGroup(Replica replica) {
+        // The last read, which most polls repeat. Used by one observer at a time.
+        private byte @Nullable [] content;
+        private @Nullable State state;
+
+        OfGroup(Replica replica, GroupRegister register, Restarter attempt, @Nullable RowWriter writer) {
             this.replica = replica;
-            register = new GroupRegister(replica, registers);
-            attempt = new RestartAttempt(replica, node.configurationStore(), register);
-            WriteThroughRows rows = attempt.loneRows();
-            writer = rows == null || archive == null ? null : new RowWriter(replica, rows, archive, attempt.hasState());
+            this.register = register;
+            this.writer = writer;
             stepDown = new MinorityStepDown(replica, writer);
             lease = new StoreLeaseRenewal(
-                    replica, register, stepDown, attempt.durability().loneLeaseNanos());
+                    replica,
+                    register,
+                    stepDown,
+                    replica.guarantees().durability().loneLeaseNanos());
             restart = new GroupRestart(replica, register, attempt, workers, earlyNotices);
-            closing = new GroupClosing(replica, registers, attempt, archive, writer);
-            bound = archive != null && attempt.hasState() ? new LossBound(replica, archive) : null;
-            lastUpload = archive != null && attempt.hasState()
-                    ? new UploadAfterFault(replica, register, archive, workers)
-                    : null;
-            ArchiveSettings table = node.options().persistence().table();
-            window = archive != null && table != null && attempt.hasState()
-                    ? new WriteWindow(replica, archive.progress(replica.group()), table)
-                    : null;
         }
 
         @Override
@@ -255,34 +333,32 @@ public final class DisposableExtension implements NodeExtension {
         private void read(Register found, long begunNanos, long committedNanos) {
             State now;
             try {
-                now = State.of(found);
+                now = Arrays.equals(found.content(), content) ? state : State.of(found);
             } catch (IllegalArgumentException e) {
                 LOG.debug("{} gets no lease; the read of the configuration reports why", replica.label(), e);
                 return;
             }
+            content = found.content();
+            state = now;
             if (now == null && found.content() != null) {
                 replica.post(new Event.DataLost(
                         String.valueOf(OtherKindException.groupHasDisks().getMessage())));
                 return;
             }
-            Configuration stored = now == null ? null : now.configuration();
-            if (stored != null) {
-                attempt.stored(stored);
-            }
+            beforeLease(now);
             stepDown.read(now, begunNanos);
             lease.read(now, begunNanos, committedNanos);
             restart.read(now);
-            if (lastUpload != null) {
-                lastUpload.read(now);
-            }
+            afterLease(now);
         }
+
+        void beforeLease(@Nullable State now) {}
+
+        void afterLease(@Nullable State now) {}
 
         void advanceLeaseAndRestart() {
             lease.renewIfHalfUsed();
             restart.advanceRestart();
-            if (lastUpload != null) {
-                lastUpload.advance();
-            }
             if (writer != null) {
                 writer.advance();
             }
@@ -306,6 +382,128 @@ public final class DisposableExtension implements NodeExtension {
         @Override
         public boolean awaitsRestart() {
             return restart.isPending();
+        }
+
+        void removeLog() {
+            try {
+                discard(replica.group());
+            } catch (IOException e) {
+                LOG.info("{} has not removed its log: {}", replica.label(), IoErrors.reason(e));
+            }
+        }
+
+        @Override
+        public void leaves() {
+            restart.leaves();
+            groups.remove(replica.group(), this);
+            Registration registration = observed;
+            if (registration != null) {
+                registration.close();
+            }
+        }
+    }
+
+    private final class Election extends OfGroup {
+
+        private final ElectionRestart attempt;
+
+        Election(Replica replica, GroupRegister register, ElectionRestart attempt, @Nullable RowWriter writer) {
+            super(replica, register, attempt, writer);
+            this.attempt = attempt;
+        }
+
+        @Override
+        public CompletableFuture<?> beforeBoot() {
+            return registers instanceof ElectionRegisters record
+                    ? record.join(
+                            replica.group(), replica.guarantees().storeLease().toNanos())
+                    : CompletableFuture.completedFuture(true);
+        }
+
+        /** The watch of a restored ZooKeeper does not report a new beginning. */
+        @Override
+        void afterLease(@Nullable State now) {
+            VersionedConfiguration stored = now == null ? null : now.stored();
+            Configuration known = replica.standing().configuration();
+            if (stored != null && known != null && stored.configuration().epoch() > known.epoch()) {
+                replica.post(new Event.ConfigurationSeen(stored));
+            }
+        }
+
+        @Override
+        void advanceLeaseAndRestart() {
+            super.advanceLeaseAndRestart();
+            attempt.storeMark();
+        }
+
+        @Override
+        public void execute(Effect.OfLoneLeader effect) {
+            if (writer == null && effect instanceof Effect.LeadsAlone alone) {
+                attempt.mark(alone.configuration());
+            } else {
+                super.execute(effect);
+            }
+        }
+
+        /** E1: removes a log on disk that is of no more use, unless the election could not continue without it. */
+        @Override
+        public void left() {
+            Configuration last = replica.standing().configuration();
+            if (last != null
+                    && (node.options().topology().electsInMemory()
+                            || replica.standing().fault() != null)
+                    && (replica.guarantees().isReplaceable(last) || !last.isInSync(replica.self()))
+                    && replica.logWrites().closedWhole().isDone()) {
+                removeLog();
+            }
+        }
+    }
+
+    private final class WithState extends OfGroup {
+
+        private final RestartAttempt attempt;
+        private final GroupClosing closing;
+
+        // Null without an archive.
+        private final @Nullable LossBound bound;
+        private final @Nullable UploadAfterFault lastUpload;
+
+        /** Null unless the archive is in the database. */
+        private final @Nullable WriteWindow window;
+
+        WithState(Replica replica, GroupRegister register, RestartAttempt attempt, @Nullable RowWriter writer) {
+            super(replica, register, attempt, writer);
+            this.attempt = attempt;
+            closing = new GroupClosing(replica, registers, attempt, archive, writer);
+            bound = archive == null ? null : new LossBound(replica, archive);
+            lastUpload = archive == null ? null : new UploadAfterFault(replica, register, archive, workers);
+            ArchiveSettings table = node.options().persistence().table();
+            window = archive != null && table != null
+                    ? new WriteWindow(replica, archive.progress(replica.group()), table)
+                    : null;
+        }
+
+        @Override
+        void beforeLease(@Nullable State now) {
+            Configuration stored = now == null ? null : now.configuration();
+            if (stored != null) {
+                attempt.stored(stored);
+            }
+        }
+
+        @Override
+        void afterLease(@Nullable State now) {
+            if (lastUpload != null) {
+                lastUpload.read(now);
+            }
+        }
+
+        @Override
+        void advanceLeaseAndRestart() {
+            super.advanceLeaseAndRestart();
+            if (lastUpload != null) {
+                lastUpload.advance();
+            }
         }
 
         @Override
@@ -348,21 +546,7 @@ public final class DisposableExtension implements NodeExtension {
         @Override
         public void left() {
             if (replica.standing().fault() != null) {
-                try {
-                    discard(replica.group());
-                } catch (IOException e) {
-                    LOG.info("{} has not removed its log: {}", replica.label(), IoErrors.reason(e));
-                }
-            }
-        }
-
-        @Override
-        public void leaves() {
-            restart.leaves();
-            groups.remove(replica.group(), this);
-            Registration registration = observed;
-            if (registration != null) {
-                registration.close();
+                removeLog();
             }
         }
     }

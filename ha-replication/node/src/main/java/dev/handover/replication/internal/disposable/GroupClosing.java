@@ -20,12 +20,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.event.Level;
 
 /** Completes the archive and marks the register if the replica stops without a successor (D5). Blocks. */
 final class GroupClosing {
     private static final Logger LOG = Loggers.of("dev.handover.replication");
-    /** Time for the event loop, and for an election's archive, which is not needed. */
+    /** Time for the event loop. */
     private static final long MOMENT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -77,7 +76,7 @@ final class GroupClosing {
         if (index > 0 && last != null) {
             long committed = onLoop(replica.driver()::commitIndex); // R33: a follower may be ahead
             boolean archived = completeArchive(last, committed, deadline); // D5: a closed group is archived
-            if ((archived && committed == index) || !attempt.hasState()) {
+            if (archived && committed == index) {
                 mark(last, index, deadline);
             } else if (writer != null && writer.hasStored(last, index) || restorableTo(last) >= index) {
                 LOG.info("{} has not closed the group, but the database has all changes", replica.label());
@@ -86,7 +85,7 @@ final class GroupClosing {
             }
         } else if (reopened != null && replica.board().commitIndex() <= reopened.index()) {
             mark(reopened.configuration(), reopened.index(), deadline); // it has stopped before it could serve
-        } else if (last != null && attempt.hasState() && isOrphaned(last)) {
+        } else if (last != null && isOrphaned(last)) {
             reportLoss(last, replica.board().commitIndex(), "the group has no leader. If it gets none, ");
         }
     }
@@ -96,9 +95,6 @@ final class GroupClosing {
             throws InterruptedException {
         if (archive == null || progress == null) {
             return false;
-        } else if (!attempt.hasState()) {
-            return archive.complete(
-                    replica.group(), index, Duration.ofNanos(Math.min(MOMENT_NANOS, deadline.leftNanos())));
         }
         boolean isComplete;
         do {
@@ -148,11 +144,7 @@ final class GroupClosing {
         CompletableFuture<Boolean> closed =
                 registers.change(GroupRecord.name(replica.group()), RestartRules.close(last, index));
         if (environment.get(closed, deadline.leftNanos(), TimeUnit.NANOSECONDS)) {
-            LOG.atLevel(replica.node().electionLines().level(replica.group(), Level.INFO, "has closed"))
-                    .log(
-                            "{} has closed the group at entry {}; the next instance continues there",
-                            replica.label(),
-                            index);
+            LOG.info("{} has closed the group at entry {}; the next instance continues there", replica.label(), index);
         } else {
             LOG.info("{} has not closed the group, because its configuration has changed meanwhile", replica.label());
         }

@@ -57,6 +57,11 @@ final class GroupRegister {
         return registers.change(name, change).thenCompose(stored -> readNow().thenApply(read -> stored));
     }
 
+    /** Makes the change without a read afterwards. Fails if the outcome is unknown. */
+    CompletableFuture<Boolean> store(RegisterChange<Boolean> change) {
+        return registers.change(name, change);
+    }
+
     private boolean answered(@Nullable Throwable failure) {
         if (failure != null) {
             LOG.debug("{} the store has not answered a request about the group's register", replica.label(), failure);

@@ -6,24 +6,27 @@ import dev.handover.ReplicaId;
 import dev.handover.coordination.Member;
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
-import dev.handover.replication.internal.disposable.RestartAttempt.Begins;
+import dev.handover.replication.internal.disposable.Restarter.Begins;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.settings.Topology;
 import dev.handover.replication.internal.values.Standing;
 import dev.handover.replication.register.internal.DisposableGroup.Claim;
 import dev.handover.replication.register.internal.DisposableGroup.Notice;
+import dev.handover.replication.register.internal.RegisterGroups;
 import dev.handover.replication.register.internal.RestartRules;
 import dev.handover.replication.register.internal.RestartRules.State;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /**
  * Decides when this replica gives its group a new beginning: at once if the last leader has closed the group (D5), and
@@ -53,7 +56,7 @@ final class GroupRestart {
     private final Replica replica;
     private final Environment environment;
     private final GroupRegister register;
-    private final RestartAttempt attempt;
+    private final Restarter attempt;
     private final Executor worker;
     private final EarlyNotices otherGroups;
 
@@ -76,11 +79,7 @@ final class GroupRestart {
     private String problem = "";
 
     GroupRestart(
-            Replica replica,
-            GroupRegister register,
-            RestartAttempt attempt,
-            Executor worker,
-            EarlyNotices otherGroups) {
+            Replica replica, GroupRegister register, Restarter attempt, Executor worker, EarlyNotices otherGroups) {
         this.otherGroups = otherGroups;
         this.replica = replica;
         this.register = register;
@@ -111,7 +110,7 @@ final class GroupRestart {
                 // A member lives, and needs reads without a notice for its lease.
                 nextNoticeNanos = learnedNanos
                         + (attempt.mayBeMarked(now)
-                                ? attempt.durability().loneLeaseNanos()
+                                ? replica.guarantees().durability().loneLeaseNanos()
                                 : now.group().leaseNanos() / 3);
                 logged = false;
             }
@@ -130,7 +129,12 @@ final class GroupRestart {
             ledNanos = nanos;
             leaderlessSince = environment.now();
         }
-        if (now != null && !isLed && attempt.mayBeMarked(now) && replica.endReason() == null && !isCheckPlanned) {
+        if (now != null
+                && !isLed
+                && attempt.mayBeMarked(now)
+                && replica.endReason() == null
+                && !isCheckPlanned
+                && replica.guarantees().hasState()) {
             isCheckPlanned = true;
             environment.timers().after(LONE_CHECK_MILLIS, TimeUnit.MILLISECONDS, this::checkAgain);
         }
@@ -138,11 +142,11 @@ final class GroupRestart {
             return;
         }
         Notice notice = now.group().notice();
-        if (notice != null) {
+        if (notice != null && (isFrozen || replica.guarantees().isReplaceable(known))) {
             awaitEnd(now, notice, known, nanos);
         } else if (now.group().isClosed()) {
             work(now, Begins.ALWAYS, nanos);
-        } else if (!isLed && isNoticeDue(now, known, nanos)) {
+        } else if (!isLed && replica.guarantees().isReplaceable(known) && isNoticeDue(now, known, nanos)) {
             nextNoticeNanos = nanos + RETRY_NANOS;
             register.offer(RestartRules.notice(now)); // D2: a notice prevents further store leases
         }
@@ -155,8 +159,14 @@ final class GroupRestart {
 
     /** D2: members that have all lost the database serve only until their leases end, and admit no other replica. */
     private boolean isAnyAnnounced(Configuration known) {
-        return replica.node().members().stream()
-                .anyMatch(member -> known.inSync().stream().map(ReplicaId::node).anyMatch(member.node()::equals));
+        for (Member announced : replica.node().members()) {
+            for (ReplicaId member : known.inSync()) {
+                if (member.node().equals(announced.node()) && !isSuccessor(announced, member)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** D4: a restored notice may have been removed in the changes that are lost, so the wait begins again. */
@@ -205,9 +215,18 @@ final class GroupRestart {
         // A sleeping process stays connected. If it is the only member, there is no failover to wait for.
         boolean isAlone = attempt.mayBeMarked(now) && known.inSync().size() == 1;
         return nanos - ledNanos >= (isAlone ? LEADERLESS_NANOS : LEADERLESS_CONNECTED_NANOS)
-                || known.inSync().stream()
-                        .map(ReplicaId::node)
-                        .noneMatch(replica.node().connected()::contains);
+                || known.inSync().stream().noneMatch(this::isConnected);
+    }
+
+    /** A node with an id can be connected after a restart, and have another replica. */
+    private boolean isConnected(ReplicaId member) {
+        return replica.node().connected().contains(member.node())
+                && replica.node().members().stream().noneMatch(announced -> isSuccessor(announced, member));
+    }
+
+    private boolean isSuccessor(Member announced, ReplicaId member) {
+        UUID log = announced.logs().get(replica.group());
+        return announced.node().equals(member.node()) && log != null && !log.equals(member.logId());
     }
 
     private void awaitEnd(State now, Notice notice, Configuration known, long nanos) {
@@ -218,10 +237,11 @@ final class GroupRestart {
                 replica.board().commitIndex(),
                 replica.board().lastIndex());
         Claim best = notice.claim();
-        boolean isFirst = best != null && best.replica().equals(replica.self());
+        boolean hasState = replica.guarantees().hasState();
+        boolean isFirst = !hasState || best != null && best.replica().equals(replica.self()); // E3: any copy will do
         Set<NodeId> announced =
                 replica.node().members().stream().map(Member::node).collect(Collectors.toSet());
-        if (!working && nanos - nextAttemptNanos >= 0 && RestartRules.replaces(own, notice, announced)) {
+        if (hasState && !working && nanos - nextAttemptNanos >= 0 && RestartRules.replaces(own, notice, announced)) {
             register.offer(RestartRules.claim(own, announced));
         }
         long waited = nanos - learnedNanos;
@@ -229,11 +249,13 @@ final class GroupRestart {
         boolean lasts = waited >= (isLone ? LONE_LASTING_NANOS : LASTING_NANOS);
         if (!logged && lasts) {
             logged = true;
-            LOG.info("{} {}", replica.label(), awaited()); // the absence of a leader, or the rollback, is the warning
+            // The absence of a leader, or the rollback, is the warning.
+            LOG.atLevel(replica.node().electionLines().level(replica.group(), Level.INFO, "waits for its restart"))
+                    .log("{} {}", replica.label(), awaited());
             otherGroups.store();
         }
         boolean defers = !NetworkParts.largerThanThatOf(replica).isEmpty(); // D11: the larger part goes first
-        long turnNanos = defers && !attempt.hasState() ? 2 * CLAIM_NANOS : isFirst ? 0 : CLAIM_NANOS;
+        long turnNanos = defers && !hasState ? 2 * CLAIM_NANOS : isFirst ? 0 : CLAIM_NANOS;
         long loneTurnNanos = defers ? CLAIM_NANOS : isFirst ? 0 : LONE_CLAIM_NANOS;
         // D4: every store lease of the old history has ended
         if (waited >= waitNanos(now) + turnNanos) {
@@ -265,26 +287,23 @@ final class GroupRestart {
             return;
         }
         working = true;
-        Instant since = leaderlessSince;
         try {
-            worker.execute(() -> run(seen, begins, since));
+            attempt.start(seen, begins, leaderlessSince, () -> isWanted(seen), worker)
+                    .whenCompleteAsync(
+                            (wasMarked, failure) -> ended(seen, failure != null || wasMarked, problemOf(failure)),
+                            environment.timers());
         } catch (RejectedExecutionException e) {
             LOG.debug("{} does not restart the group, because the node is being closed", replica.label(), e);
         }
     }
 
-    private void run(State seen, Begins begins, Instant since) {
-        String failure = "it was interrupted";
-        boolean wasMarked = true;
-        try {
-            wasMarked = attempt.run(seen, begins, since, () -> isWanted(seen));
-            failure = "";
-        } catch (IOException | RuntimeException e) {
-            failure = e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString();
-            LOG.debug("{} has not restarted the group", replica.label(), e);
-        } finally {
-            ended(seen, wasMarked, failure);
+    private String problemOf(@Nullable Throwable failure) {
+        if (failure == null) {
+            return "";
         }
+        LOG.debug("{} has not restarted the group", replica.label(), failure);
+        Throwable cause = RegisterGroups.cause(failure);
+        return cause instanceof IOException ? String.valueOf(cause.getMessage()) : cause.toString();
     }
 
     private synchronized boolean isWanted(State seen) {
@@ -300,18 +319,27 @@ final class GroupRestart {
         isUnmarked |= !wasMarked;
         nextAttemptNanos = environment.nanoTime() + (prepared && wasMarked ? LEADERLESS_NANOS : RETRY_NANOS);
         if (!failure.isEmpty() && !failure.equals(problem)) {
-            LOG.error("{} the group cannot continue from its archive, and tries again: {}", replica.label(), failure);
+            LOG.error(
+                    "{} the group cannot continue{}, and tries again: {}",
+                    replica.label(),
+                    from("its archive"),
+                    failure);
         }
         problem = failure;
+    }
+
+    private String from(String place) {
+        return replica.guarantees().hasState() ? " from " + place : "";
     }
 
     /** Returns why the group has no leader, and when it will have one; empty if it does not wait for a restart. */
     synchronized String awaited() {
         State now = state;
         if (!problem.isEmpty()) {
-            return "The group cannot continue from its archive: " + problem;
+            return "The group cannot continue" + from("its archive") + ": " + problem;
         } else if (now != null && now.group().isClosed()) {
-            return "The last instance has stopped in order, and the group is being loaded from its archive";
+            return "The last instance has stopped in order, and the group is being "
+                    + (replica.guarantees().hasState() ? "loaded from its archive" : "continued");
         } else if (now == null || now.group().notice() == null) {
             return "";
         }
@@ -320,16 +348,17 @@ final class GroupRestart {
             Configuration stored = now.configuration();
             boolean hasPartners = stored != null && stored.inSync().size() > 1;
             return (hasPartners ? "No in-sync replica answers" : "The only in-sync replica does not answer")
-                    + ". The group continues by itself from the database in about "
+                    + ". The group continues by itself" + from("the database") + " in about "
                     + (TimeUnit.NANOSECONDS.toSeconds(left) + 1) + " s";
         }
         long left = Math.max(0, waitNanos(now) - (environment.nanoTime() - learnedNanos));
         return (now.group().isFrozen()
-                        ? "The database has lost changes of the group's configuration"
+                        ? (replica.guarantees().hasState() ? "The database" : "The configuration store")
+                                + " has lost changes of the group's configuration"
                         : RestartAttempt.isRestored(now)
                                 ? "ha-admin has restored the group from its archive"
                                 : "No in-sync replica answers; all were killed, or are cut off")
-                + ". The group continues by itself from its most recent copy in about "
+                + ". The group continues by itself" + from("its most recent copy") + " in about "
                 + (TimeUnit.NANOSECONDS.toSeconds(left) + 1) + " s, when no earlier leader can still serve";
     }
 }

@@ -5,6 +5,7 @@ import dev.handover.NodeId;
 import dev.handover.Role;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.replica.Replica;
+import dev.handover.replication.internal.settings.NodeOptions;
 import dev.handover.replication.internal.values.Standing;
 import dev.handover.replication.internal.writethrough.RowWriter;
 import dev.handover.replication.protocol.Event;
@@ -118,16 +119,19 @@ final class MinorityStepDown {
             replica.post(new Event.GiveWay(true));
             LOG.warn(
                     "{} is cut off from {}, which reach each other, and passes the group to them"
-                            + " through the database. Restore connectivity",
+                            + " through {}. Restore connectivity",
                     replica.label(),
-                    larger);
+                    larger,
+                    replica.node().store().name());
         }
     }
 
     private boolean couldPassOn(State now) {
+        NodeOptions options = replica.node().options();
         return replica.standing().role().leads()
                 && !now.group().isFrozen()
-                && replica.node().options().persistence().table() != null; // otherwise, jobs stay with the state
+                && (options.persistence().table() != null && options.hasStoreLease()
+                        || !options.topology().keepsState()); // otherwise, jobs stay with the state
     }
 
     private void end(long nanos) {

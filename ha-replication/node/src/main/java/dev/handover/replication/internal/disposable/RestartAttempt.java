@@ -16,7 +16,6 @@ import dev.handover.replication.internal.context.GroupExtension;
 import dev.handover.replication.internal.replica.CommittedEntries;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.writethrough.Inheritance;
-import dev.handover.replication.protocol.Durability;
 import dev.handover.replication.protocol.FeatureLevels;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.internal.state.WriteThroughIds;
@@ -31,12 +30,14 @@ import dev.handover.replication.register.internal.RestartRules;
 import dev.handover.replication.register.internal.RestartRules.State;
 import dev.handover.replication.storage.SnapshotInfo;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -45,12 +46,11 @@ import org.slf4j.Logger;
 
 /**
  * Completes this replica from the archive, and stores the configuration in which it leads alone. The group keeps its
- * lineage if it was closed (D5) or written through (L4), because nothing is lost then. Blocks; one thread at a time.
+ * lineage if it was closed (D5) or written through (L4), because nothing is lost then. One attempt at a time.
  */
-final class RestartAttempt {
+final class RestartAttempt implements Restarter {
     private static final Logger LOG = Loggers.of("dev.handover.replication");
-    /** Added to the epoch after a rollback, for the configurations that no running node has seen. */
-    private static final long LOST_EPOCHS = 1_000;
+
     /** A group that has committed entries for this long must have something in its archive. */
     private static final long ARCHIVED_AFTER_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
@@ -76,15 +76,6 @@ final class RestartAttempt {
     /** A configuration with which this replica continued a group that was closed at this index. */
     record Reopened(Configuration configuration, long index) {}
 
-    /** When an attempt gives this replica the leadership. */
-    enum Begins {
-        /** It only takes what the archive has. */
-        NOT_YET,
-        /** Only the short lease has ended (L4). */
-        IF_MARKED,
-        ALWAYS
-    }
-
     /**
      * What the archive has of this replica's history.
      *
@@ -102,11 +93,9 @@ final class RestartAttempt {
         this.register = register;
         environment = replica.environment();
         archive = replica.node().options().persistence().primary();
-        loneRows = archive != null && durability().setsMark() ? new WriteThroughRows(archive, replica.group()) : null;
-    }
-
-    Durability durability() {
-        return replica.guarantees().durability();
+        loneRows = archive != null && replica.guarantees().durability().setsMark()
+                ? new WriteThroughRows(archive, replica.group())
+                : null;
     }
 
     @Nullable
@@ -114,8 +103,8 @@ final class RestartAttempt {
         return loneRows;
     }
 
-    /** Returns whether the stored configuration can have a mark (L4). */
-    boolean mayBeMarked(State seen) {
+    @Override
+    public boolean mayBeMarked(State seen) {
         Configuration stored = seen.configuration();
         return loneRows != null
                 && stored != null
@@ -124,43 +113,35 @@ final class RestartAttempt {
                 && !seen.group().isFrozen();
     }
 
-    /** Returns false for an election, which has nothing to lose. */
-    boolean hasState() {
-        return replica.guarantees().hasState();
+    @Override
+    public CompletableFuture<Boolean> start(
+            State seen, Begins begins, Instant since, BooleanSupplier isWanted, Executor worker) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return run(seen, begins, since, isWanted);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                worker);
     }
 
-    /**
-     * Makes one attempt.
-     *
-     * @param since when this replica last knew a leader
-     * @param isWanted whether the register is still as it was seen
-     * @return false if it was to begin with a mark, and has found none or not all entries
-     */
-    boolean run(State seen, Begins begins, Instant since, BooleanSupplier isWanted) throws IOException {
+    private boolean run(State seen, Begins begins, Instant since, BooleanSupplier isWanted) throws IOException {
         Configuration known = Objects.requireNonNull(replica.standing().configuration(), "configuration");
-        Inheritance inherited = null;
-        Archived archived = new Archived(seen.group().archived(), null);
-        try {
-            inherited = begins == Begins.NOT_YET ? null : inheritance(seen); // L4: after the wait
-            if (inherited != null || begins != Begins.IF_MARKED) {
-                archived = complete(seen, known, begins, isWanted);
-            }
-        } catch (IOException e) {
-            if (hasState()) {
-                throw e;
-            }
-            LOG.debug("{} continues without its archive, because it has no state", replica.label(), e);
+        Inheritance inherited = begins == Begins.NOT_YET ? null : inheritance(seen); // L4: after the wait
+        if (begins == Begins.IF_MARKED && inherited == null) {
+            return false;
         }
-        if (inherited != null
-                && hasState()
-                && !ArchiveFeed.await(environment, inherited.giveTo(replica, known.lineage()))) {
+        Archived archived = complete(seen, known, begins, isWanted);
+        if (inherited != null && !ArchiveFeed.await(environment, inherited.giveTo(replica, known.lineage()))) {
             inherited = null;
         }
         if (begins == Begins.IF_MARKED && inherited == null) {
             return false;
         }
         if (begins != Begins.NOT_YET && isWanted.getAsBoolean()) {
-            begin(seen, known, archived, since, inherited == null || !hasState() ? null : inherited.mark());
+            begin(seen, known, archived, since, inherited == null ? null : inherited.mark());
         }
         return true;
     }
@@ -169,7 +150,7 @@ final class RestartAttempt {
         Configuration stored = seen.configuration();
         return loneRows == null || stored == null || !mayBeMarked(seen)
                 ? null
-                : Inheritance.read(replica, loneRows, stored, hasState());
+                : Inheritance.read(replica, loneRows, stored, true);
     }
 
     /** Gives the replica what it lacks of the archive. Returns what is archived of its history. */
@@ -177,7 +158,7 @@ final class RestartAttempt {
             throws IOException {
         Configuration stored = seen.configuration();
         ArchivedState primary = newest(archive, seen);
-        ArchivedState found = hasState() ? later(primary, unlessOlder(further(seen, known, primary, begins))) : primary;
+        ArchivedState found = later(primary, unlessOlder(further(seen, known, primary, begins)));
         // After a rollback, the replica may have a later history than the store and the archive.
         boolean isOwnHistory = stored != null && stored.lineage().equals(known.lineage());
         if (found != null && isOwnHistory) {
@@ -192,11 +173,10 @@ final class RestartAttempt {
         if (held < seen.group().closedIndex()) {
             throw missing("the last instance has archived the entries up to "
                     + seen.group().closedIndex() + ", and the archive has those up to " + held);
-        } else if (held == 0 && hasState()) {
+        } else if (held == 0) {
             checkNothingIsMissing(seen.group());
         }
-        boolean links =
-                isOwnHistory && hasState() && loneRows != null && !seen.group().isFrozen();
+        boolean links = isOwnHistory && loneRows != null && !seen.group().isFrozen();
         return new Archived(
                 found == null ? null : prefixOf(found.root()), links && primary != null ? prefixOf(primary) : null);
     }
@@ -349,13 +329,10 @@ final class RestartAttempt {
         if (!isComplete || isReopened) {
             ArchiveFeed.await(environment, SkippedEntries.forgetAfter(store, replica.group(), known, index));
         }
-        Notice notice = group.notice();
-        long highest = notice != null && notice.isRollback()
-                ? Math.max(notice.lostEpoch(), known.epoch()) + LOST_EPOCHS
-                : Math.max(lostEpoch, known.epoch());
-        Instant restoredTo = isComplete || !hasState() ? null : timeOfData(known, committed);
-        // The floor keeps tokens growing if the database was restored while no instance ran.
-        long epoch = Math.max(highest + 1, FirstEpoch.floor(environment.now())); // D4: a higher epoch
+
+        Instant restoredTo = isComplete ? null : timeOfData(known, committed);
+        long epoch =
+                RestartRules.firstEpoch(group, Math.max(lostEpoch, known.epoch()), FirstEpoch.floor(environment.now()));
         UUID nonce = environment.randomUuid();
         Configuration next = new Configuration(
                 isComplete ? known.lineage() : environment.randomUuid(),

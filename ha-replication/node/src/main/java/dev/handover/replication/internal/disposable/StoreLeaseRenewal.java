@@ -116,10 +116,11 @@ final class StoreLeaseRenewal {
     private void frozen(boolean value) {
         if (value && !frozen) {
             LOG.error(
-                    "{} the database has lost changes of this group's configuration: a backup was restored, or an"
+                    "{} {} lost changes of this group's configuration: a backup was restored, or an"
                             + " asynchronous standby was promoted. The group stops serving, so that there cannot be two"
                             + " leaders, and continues by itself from the most recent copy. Keep the instances running",
-                    replica.label());
+                    replica.label(),
+                    replica.node().store().does("has", "have"));
         }
         frozen = value;
     }

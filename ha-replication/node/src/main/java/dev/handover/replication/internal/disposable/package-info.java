@@ -8,6 +8,8 @@
  * again (D2, D4), and {@code RestartAttempt} does that, with the state that {@code ArchiveFeed} gives to the replica.
  * {@code GroupClosing} has D5, {@code WriteWindow} and {@code LossBound} D6, and {@code RollbackCheck} D7.
  * {@code MinorityStepDown} and {@code NetworkParts} have D11. Write-through has the package {@code writethrough}.
+ *
+ * <p>Elections follow the same rules on all nodes. {@code ElectionRestart} (E3) replaces {@code RestartAttempt} there.
  */
 @NullMarked
 package dev.handover.replication.internal.disposable;

@@ -103,6 +103,9 @@ public final class ArchiveExtension implements NodeExtension {
 
     @Override
     public GroupExtension groupJoined(Replica replica) {
+        if (replica.guarantees().isElection()) {
+            return GroupExtension.NONE;
+        }
         NewestEntries newest = new NewestEntries();
         archiver.add(new ArchivedReplica(
                 replica,

@@ -6,6 +6,7 @@ import dev.handover.Registration;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.Member;
 import dev.handover.replication.internal.context.GroupExtension;
+import dev.handover.replication.internal.elections.ElectionRegisters;
 import dev.handover.replication.internal.node.NodeExtension;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.protocol.Event;
@@ -20,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the members that have lost the database while this node has it (R31). Such a node is connected, but no longer
- * renews its row. It could not report that itself to nodes of an earlier release, nor know whether it is the only one.
+ * Finds the members that have lost the store while this node has it (R31). Such a node is connected, but no longer
+ * registered. It could not report that itself to nodes of an earlier release, nor know whether it is the only one.
  */
 public final class MembersWithoutStore implements NodeExtension {
     /** Longer than a poll, because a new node can be a member before this one has read its row. */
@@ -38,7 +39,9 @@ public final class MembersWithoutStore implements NodeExtension {
 
     @Override
     public GroupExtension groupJoined(Replica replica) {
-        return new OfGroup(replica);
+        return registers instanceof ElectionRegisters && !replica.guarantees().isElection()
+                ? GroupExtension.NONE
+                : new OfGroup(replica);
     }
 
     private final class OfGroup implements GroupExtension {

@@ -97,6 +97,12 @@ final class NodeExtensions implements NodeExtension {
         }
 
         @Override
+        public CompletableFuture<?> beforeBoot() {
+            return CompletableFuture.allOf(
+                    Arrays.stream(parts).map(GroupExtension::beforeBoot).toArray(CompletableFuture[]::new));
+        }
+
+        @Override
         public void committed(List<LogEntry> entries) {
             for (GroupExtension extension : parts) {
                 extension.committed(entries);

@@ -12,13 +12,17 @@ import dev.handover.internal.Mutex;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.StateMachine;
+import dev.handover.replication.internal.OwnCopy;
+import dev.handover.replication.internal.disk.ElectionLog;
 import dev.handover.replication.internal.disk.OpeningLog;
 import dev.handover.replication.internal.history.ReplacedHistory;
 import dev.handover.replication.internal.history.SiteStart;
 import dev.handover.replication.internal.releases.Build;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.settings.Guarantees;
+import dev.handover.replication.internal.settings.Guarantees.Content;
 import dev.handover.replication.internal.settings.LeaderRanks;
+import dev.handover.replication.internal.settings.Topology;
 import dev.handover.replication.internal.state.NoStateMachine;
 import dev.handover.replication.internal.threads.Answer;
 import dev.handover.replication.protocol.FeatureLevels;
@@ -27,18 +31,21 @@ import dev.handover.replication.storage.LogStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,6 +56,10 @@ public final class NodeMembership {
 
     private static final long FORGET_SECONDS = 30;
     private static final int MAX_ATTRIBUTES = 32;
+
+    private static final int MOST_STARTING = 32;
+    private static final int START_CHECKS = 40;
+    private static final long START_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final NodeRuntime node;
     private final Environment environment;
@@ -72,6 +83,9 @@ public final class NodeMembership {
 
     /** Elections that this node has given up, because it could not do their jobs. */
     private final Set<GroupId> avoided = new TreeSet<>();
+
+    /** Elections that may not have come to rest yet. */
+    private final Queue<Replica> starting = new ConcurrentLinkedQueue<>();
 
     private volatile boolean draining;
     private @Nullable Registration memberWatch;
@@ -234,6 +248,7 @@ public final class NodeMembership {
 
     /** Opens the log of the group, and starts its replica. Blocks. */
     public Replica join(GroupId group, StateMachine stateMachine) {
+        awaitEarlierElections();
         lock.lock();
         try {
             if (node.shutdown().hasBegun()) {
@@ -249,9 +264,12 @@ public final class NodeMembership {
             }
             node.extensions().beforeJoin(group);
             node.electionLines().joined(group, stateMachine.unwrap() instanceof NoStateMachine);
-            Replica replica = new Replica(node, group, open(group), stateMachine);
+            Replica replica = open(group, stateMachine);
             replica.extendWith(node.extensions().groupJoined(replica));
             replicas.add(replica);
+            if (replica.guarantees().isElection()) {
+                starting.add(replica);
+            }
             stopped.remove(group);
             if (replica.guarantees().hasState() && logged.add(replica.guarantees())) {
                 LOG.info("{} {}", replica.label(), replica.guarantees());
@@ -266,6 +284,21 @@ public final class NodeMembership {
         }
     }
 
+    /**
+     * Waits a moment while many elections are starting. Hundreds at once would spend the processors on heartbeats and
+     * time-outs, and then all would take longer.
+     */
+    private void awaitEarlierElections() {
+        for (int left = START_CHECKS; left > 0 && isBusyStarting(); left--) {
+            environment.park(START_CHECK_NANOS);
+        }
+    }
+
+    private boolean isBusyStarting() {
+        starting.removeIf(replica -> !replica.driver().isStarting());
+        return starting.size() >= MOST_STARTING && node.storeTrouble().isEmpty() && !node.isOwnThread();
+    }
+
     /** On the event loop. */
     private void start(Replica replica) {
         node.loop().add(replica.driver());
@@ -278,13 +311,35 @@ public final class NodeMembership {
         }
     }
 
-    private LogStore open(GroupId group) {
+    private Replica open(GroupId group, StateMachine stateMachine) {
         Path place = directory.resolve(group.value());
+        boolean isElection = stateMachine.unwrap() instanceof NoStateMachine;
+        Topology topology = node.options().topology();
+        if (!isElection && !topology.keepsState()) {
+            throw new IllegalStateException("[" + group + " " + self + "] " + Topology.NO_STATE);
+        } else if (isElection && topology.electsInMemory() && !Files.exists(place)) {
+            // E1: an existing log may be the last member under a leader without a lease, so it is used once more
+            return new Replica(
+                    node, group, new ElectionLog(group, environment.randomUuid()), stateMachine, Content.NONE);
+        }
         try {
-            return open(group, place);
+            LogStore log = open(group, place);
+            Content content = isElection && hasNoData(log)
+                    ? Content.NONE
+                    : stateMachine instanceof OwnCopy.Keys ? Content.SHARED_STATE : Content.STATE_MACHINE;
+            return new Replica(node, group, log, stateMachine, content);
         } catch (IOException e) {
             throw new UncheckedIOException(
                     "[" + group + " " + self + "] cannot open the log in " + place + ": " + IoErrors.reason(e), e);
+        }
+    }
+
+    private static boolean hasNoData(LogStore log) throws IOException {
+        try {
+            return ElectionLog.hasNoData(log);
+        } catch (IOException e) {
+            log.close();
+            throw e;
         }
     }
 

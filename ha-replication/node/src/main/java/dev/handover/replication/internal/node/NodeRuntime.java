@@ -149,7 +149,7 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
 
     public void start() throws IOException {
         FrameLimits.check(options, transport, configurationStore);
-        secret.guard(configurationStore, transport);
+        secret.guard(configurationStore, options.hasStoreLease(), transport);
         transport.storeServers(configurationStore::servers);
         events.subscribe(new EventLog(electionLines));
         events.subscribe(drains::happened);

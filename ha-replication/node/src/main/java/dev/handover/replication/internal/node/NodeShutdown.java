@@ -10,6 +10,7 @@ import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.replica.LeaderWork;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.threads.ClosingThread;
+import dev.handover.replication.internal.values.DependentParts;
 import dev.handover.replication.internal.values.JobPort;
 import dev.handover.replication.internal.values.SharedResources;
 import dev.handover.replication.protocol.ReplicaLimit;
@@ -45,6 +46,7 @@ public final class NodeShutdown {
     private final NodeRuntime node;
     private final Environment environment;
     private final JobPort jobs;
+    private final DependentParts parts = new DependentParts();
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
@@ -62,6 +64,10 @@ public final class NodeShutdown {
         return jobs;
     }
 
+    public DependentParts parts() {
+        return parts;
+    }
+
     /** Returns whether closing has begun or is complete. */
     public boolean hasBegun() {
         return closing.get();
@@ -73,7 +79,7 @@ public final class NodeShutdown {
     public void leave(List<Replica> replicas) {
         replicas.forEach(this::closedByThisThread);
         ClosingThread.run(environment, threadName(), !node.isOwnThread(), () -> {
-            stopAll(replicas);
+            stopAll(replicas, () -> {});
             leaveNow(replicas);
         });
     }
@@ -93,12 +99,13 @@ public final class NodeShutdown {
     }
 
     /** Stops the replicas in parallel. */
-    private void stopAll(Collection<Replica> leaving) {
+    private void stopAll(Collection<Replica> leaving, Runnable afterJobs) {
         List<CompletableFuture<Void>> deliveries =
                 leaving.stream().map(this::finishDelivery).toList();
         endTasks(leaving, Long.MAX_VALUE);
         leaving.forEach(replica -> environment.join(jobs.stop(replica.group())));
         deliveries.forEach(environment::join);
+        afterJobs.run();
         releaseLocks(leaving);
         List<Replica> inSync = leaving.stream()
                 .filter(replica -> replica.standing().isInSync(replica.self()))
@@ -262,7 +269,8 @@ public final class NodeShutdown {
     /** Closes the node, unless that would remove the last in-sync copy of a group (R13). */
     public void stop(boolean force) {
         List<GroupId> last = node.replicas().stream()
-                .filter(replica -> replica.standing().isLastCopy(replica.self()))
+                .filter(replica ->
+                        !replica.guarantees().isElection() && replica.standing().isLastCopy(replica.self()))
                 .map(Replica::group)
                 .sorted()
                 .toList();
@@ -311,7 +319,7 @@ public final class NodeShutdown {
         endWatches();
         try {
             CompletableFuture<?> unlisted = jobs.leave();
-            stopAll(node.replicas());
+            stopAll(node.replicas(), parts::close); // blue-green holds jobs back until they have ended
             leaveNow(List.copyOf(node.replicas()));
             if (!node.connected().isEmpty()) {
                 // Handling lost connections earlier would delay the other nodes.

@@ -140,6 +140,7 @@ public final class Peers implements TransportListener {
     private final Map<NodeId, Set<String>> rejections = new ConcurrentHashMap<>();
     private final AtomicLong waitingBytes = new AtomicLong();
     private volatile List<Member> members = List.of();
+    private volatile List<NodeId> connectedIds = List.of();
     private volatile boolean isolated;
     private volatile boolean transfersAllowed = true;
     private volatile boolean transfersHeld;
@@ -177,7 +178,13 @@ public final class Peers implements TransportListener {
 
     /** Returns the nodes to which there are connections. */
     List<NodeId> connected() {
-        return connected.keySet().stream().sorted().toList();
+        return connectedIds;
+    }
+
+    private void connectionsChanged() {
+        synchronized (connected) {
+            connectedIds = connected.keySet().stream().sorted().toList();
+        }
     }
 
     /**
@@ -212,6 +219,7 @@ public final class Peers implements TransportListener {
      * node has failed (R14).
      */
     synchronized void members(List<Member> members) {
+        Set<GroupId> affected = MemberChange.groupsIfOnlyThose(this.members, members);
         this.members = List.copyOf(members);
         histories.members(this.members);
         Map<NodeId, InetSocketAddress> named = new TreeMap<>();
@@ -235,7 +243,14 @@ public final class Peers implements TransportListener {
             }
         }
         remembered.keySet().removeIf(peer -> !peer.equals(node.self()) && !addresses.containsKey(peer));
-        node.loop().run(() -> node.loop().replicas().forEach(NodeLoop.Member::nodesChanged));
+        node.loop().run(() -> {
+            for (Replica replica : node.replicas()) {
+                if ((affected == null || affected.contains(replica.group()))
+                        && replica.driver().hasStarted()) {
+                    replica.driver().nodesChanged();
+                }
+            }
+        });
         if (node.idCheck().mayConnect(members)) {
             connect();
         }
@@ -414,12 +429,11 @@ public final class Peers implements TransportListener {
         if (stranger != null) {
             return stranger;
         }
-        if (node.options().hasStoreLease()) {
-            return null; // the register decides which history counts, and the other node may not have read it yet
-        }
+
         for (Replica replica : node.replicas()) {
             Hello.GroupIdentity theirs = peer.groups().get(replica.group());
-            UUID ours = replica.lineage();
+            // With a store lease, the register decides which history counts, and the other node may not have read it.
+            UUID ours = replica.guarantees().hasStoreLease() ? null : replica.lineage();
             // R12: histories never mix
             if (theirs != null && theirs.lineage() != null && ours != null && !ours.equals(theirs.lineage())) {
                 if (Succession.replaces(ours, theirs.lineage()) || Succession.replaces(theirs.lineage(), ours)) {
@@ -456,6 +470,7 @@ public final class Peers implements TransportListener {
             return;
         }
         connected.put(peer.node(), peer);
+        connectionsChanged();
         gone.remove(peer.node());
         refusing.remove(peer.node());
         rejections.remove(peer.node());
@@ -473,6 +488,7 @@ public final class Peers implements TransportListener {
             return;
         }
         connected.remove(peer);
+        connectionsChanged();
         gone.add(peer);
         node.loop().post(new News(News.DISCONNECTED, peer, reason));
     }

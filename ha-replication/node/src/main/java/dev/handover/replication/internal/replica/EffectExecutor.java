@@ -6,6 +6,7 @@ import dev.handover.event.HaEvent;
 import dev.handover.replication.internal.context.RecoverAdvice;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.disk.DiskWriter;
+import dev.handover.replication.internal.disk.ElectionLog;
 import dev.handover.replication.internal.disk.LogWrites;
 import dev.handover.replication.internal.disk.WriteBehind;
 import dev.handover.replication.internal.requests.MemberChanges;
@@ -18,12 +19,14 @@ import dev.handover.replication.internal.store.ConfigurationStoreClient;
 import dev.handover.replication.internal.transfer.SnapshotExchange;
 import dev.handover.replication.internal.values.Standing;
 import dev.handover.replication.protocol.Effect;
+import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.ReplicaStatus;
 import dev.handover.replication.recovery.CommittedPosition;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +41,11 @@ public final class EffectExecutor {
     /** Null unless the node is disposable. */
     private final @Nullable WriteBehind writeBehind;
 
+    /** Null if the log is on disk. */
+    private final @Nullable ElectionLog inMemory;
+
+    private final Consumer<Event> poster;
+    private long writtenInMemory;
     private final Requests requests;
     private final GroupApplier applied;
     private final SnapshotExchange snapshots;
@@ -71,6 +79,8 @@ public final class EffectExecutor {
         disk = replica.node().disk();
         logWrites = replica.logWrites();
         writeBehind = replica.node().options().hasStoreLease() ? new WriteBehind(disk, logWrites) : null;
+        inMemory = replica.store() instanceof ElectionLog log ? log : null;
+        poster = replica::post;
         this.requests = requests;
         this.applied = applied;
         this.snapshots = snapshots;
@@ -108,6 +118,11 @@ public final class EffectExecutor {
 
     /** Returns the last write that needs no answer of the disk thread, once; otherwise 0. */
     long takeCompletedWrite() {
+        if (inMemory != null) {
+            long writeId = writtenInMemory;
+            writtenInMemory = 0;
+            return writeId;
+        }
         return writeBehind == null ? 0 : writeBehind.takeCompleted();
     }
 
@@ -118,7 +133,9 @@ public final class EffectExecutor {
                 forDisk.add(effect);
             }
         }
-        if (!forDisk.isEmpty() && writeBehind != null) {
+        if (inMemory != null) {
+            writtenInMemory = inMemory.execute(forDisk, poster);
+        } else if (!forDisk.isEmpty() && writeBehind != null) {
             writeBehind.submit(forDisk);
         } else if (!forDisk.isEmpty()) {
             disk.submit(logWrites, forDisk);

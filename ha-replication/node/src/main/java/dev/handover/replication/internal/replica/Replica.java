@@ -9,7 +9,6 @@ import dev.handover.ReplicaId;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.HostedStateMachine;
-import dev.handover.replication.internal.OwnCopy;
 import dev.handover.replication.internal.context.GroupExtension;
 import dev.handover.replication.internal.context.NodeContext;
 import dev.handover.replication.internal.context.ReplicaContext;
@@ -24,7 +23,6 @@ import dev.handover.replication.internal.settings.NodeOptions;
 import dev.handover.replication.internal.settings.Topology;
 import dev.handover.replication.internal.site.ReplicaSite;
 import dev.handover.replication.internal.state.GroupApplier;
-import dev.handover.replication.internal.state.NoStateMachine;
 import dev.handover.replication.internal.status.StatusBoard;
 import dev.handover.replication.internal.status.StatusListeners;
 import dev.handover.replication.internal.store.ConfigurationStoreClient;
@@ -112,11 +110,12 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
     private final @Nullable ReplicaSite site;
     private volatile GroupExtension extensions = GroupExtension.NONE;
 
-    public Replica(ReplicaHost node, GroupId group, LogStore store, StateMachine stateMachine) {
+    public Replica(
+            ReplicaHost node, GroupId group, LogStore store, StateMachine stateMachine, Guarantees.Content content) {
         this.node = node;
         this.group = group;
         this.store = store;
-        guarantees = node.options().guarantees(group, contentOf(stateMachine));
+        guarantees = node.options().guarantees(group, content);
         boolean writesThrough = guarantees.writes() == Guarantees.Writes.DATABASE;
         self = new ReplicaId(node.self(), writesThrough ? WriteThroughIds.logId(store.logId()) : store.logId());
         label = "[" + group + " " + node.self() + "]";
@@ -136,9 +135,9 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
         store.snapshots().list().stream().findFirst().ifPresent(board.snapshots()::found);
         ranks = new ReplicaRanks(node, this, core, steps);
         StopSequence stopping = new StopSequence(this, core, calls.admission());
-        Duration patience = stateMachine.unwrap() instanceof NoStateMachine
-                ? node.options().timeouts().jobPatience()
-                : Duration.ZERO;
+        Duration patience = guarantees.hasState()
+                ? Duration.ZERO
+                : node.options().timeouts().jobPatience();
         steps.step(new Event.JobPatience(patience.toNanos()));
         shutdown = new ReplicaShutdown(this, news, stopping, new LeaderWork(node.environment(), patience));
         levelRequests = new LevelRequests(this, new LevelOwner());
@@ -154,15 +153,6 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
                         others,
                         node.configurationStore(),
                         node.maxMessageBytes());
-    }
-
-    private static Guarantees.Content contentOf(StateMachine stateMachine) {
-        if (stateMachine.unwrap() instanceof NoStateMachine) {
-            return Guarantees.Content.NONE;
-        }
-        return stateMachine instanceof OwnCopy.Keys
-                ? Guarantees.Content.SHARED_STATE
-                : Guarantees.Content.STATE_MACHINE;
     }
 
     @Override
@@ -183,12 +173,18 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
                 !guarantees.hasState() && !options.timeouts().jobPatience().isZero();
         // R32: a read must not confirm a job without every member
         ReplicaSetup setup = new ReplicaSetup(
-                options.timeouts().failure().toNanos(),
+                // No command follows in an election.
+                guarantees.isElection()
+                        ? 2 * own.heartbeatNanos()
+                        : options.timeouts().failure().toNanos(),
                 true,
                 guarantees.durability(),
-                isPatient ? SpareSetting.Wish.NEVER : topology.copies().spare(),
+                isPatient || guarantees.isElection()
+                        ? SpareSetting.Wish.NEVER
+                        : topology.copies().spare(),
                 topology.copies().limit(),
-                node.preferredMoves().unless(() -> !guarantees.hasState() && node.runsJob(group)));
+                node.preferredMoves().unless(() -> !guarantees.hasState() && node.runsJob(group)),
+                guarantees.isElection());
         return new ReplicaProtocol(own, setup, self, store.recovered(), node.environment()::randomUuid);
     }
 

@@ -48,6 +48,9 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
     /** Interval at which commands that an extension holds back are offered again. */
     private static final long HELD_NANOS = 5_000_000;
 
+    /** An election that does not rest after this time has another reason than its start. */
+    private static final long START_NANOS = 3_000_000_000L;
+
     private final ReplicaHost node;
     private final Replica replica;
     private final ReplicaStatus core;
@@ -80,12 +83,15 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
     /** When this replica was created, and so before it has joined any leader. */
     private final long createdNanos;
 
+    private boolean hasStarted;
+    private volatile boolean hasRested;
     private boolean touched;
     /** Size of the appended commands whose commit the extensions have not been told, which only an effect does. */
     private long unreportedBytes;
 
     private boolean ticked;
     private boolean toldOfRest;
+    private long renewedPeriod;
 
     /** Creates the driver, after the other parts of the replica. */
     ReplicaDriver(ReplicaHost node, Replica replica, ReplicaStatus core, CoreSteps steps, StopSequence stopping) {
@@ -166,7 +172,18 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
         return node.loop().nowNanos();
     }
 
+    /** Returns whether the start still takes processor time, because the group has not come to rest. Any thread. */
+    public boolean isStarting() {
+        boolean willRest = hasPatience && node.environment().nanoTime() - createdNanos < START_NANOS;
+        return replica.endReason() == null && (board.standing().role() == Role.RECOVERING || willRest && !hasRested);
+    }
+
+    public boolean hasStarted() {
+        return hasStarted;
+    }
+
     public void start(List<NodeId> connected) {
+        hasStarted = true;
         applied.restores().add(() -> applied.start(replica.store().recovered()));
         node.loop().readClock();
         steps.step(new Event.Tick(nowNanos(), steps.timeMillis()));
@@ -449,6 +466,17 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
         return (hasPatience || hasLeases) && core.role().leads() && !shutdown.ended;
     }
 
+    /** R32: a tenth of the patience is often enough, because four fifths of each pledge can be used. */
+    @Override
+    public boolean isRenewalDue(long nowNanos) {
+        // All elections renew in the same turn, so that they share packets.
+        long period = Math.floorDiv(
+                nowNanos, Math.max(1, shutdown.leaderWork().lease().patience().toNanos() / 10));
+        boolean isDue = hasLeases || period != renewedPeriod;
+        renewedPeriod = period;
+        return isDue;
+    }
+
     @Override
     public boolean isTicked() {
         return ticked;
@@ -456,6 +484,9 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
 
     @Override
     public void ticked(boolean value) {
+        if (!value) {
+            hasRested = true;
+        }
         ticked = value;
     }
 

@@ -120,7 +120,7 @@ public final class Refusals {
             return ". No leader can be elected, because the configuration store does not answer: bring it back (" + away
                     + ")";
         }
-        return storeClient.isRolledBack() && !replica.node().options().hasStoreLease()
+        return storeClient.isRolledBack() && !replica.guarantees().hasStoreLease()
                 ? ". No leader can be elected, because the configuration store was restored from an older state: give it its newest state back"
                 : "";
     }

@@ -1,7 +1,9 @@
 package dev.handover.replication.internal.settings;
 
+import dev.handover.Configuration;
 import dev.handover.replication.protocol.Durability;
 import dev.handover.replication.protocol.LeaseOptions;
+import dev.handover.replication.protocol.internal.state.ElectionIds;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -12,9 +14,15 @@ import java.util.concurrent.TimeUnit;
  * asks this value instead of the settings.
  *
  * @param storeLease zero with disks
+ * @param admitsUnleased whether replicas of earlier releases can lead it without a store lease (E2)
  */
 public record Guarantees(
-        Content content, Writes writes, LeaseOptions leases, Duration storeLease, NodeOptions.Timeouts timeouts) {
+        Content content,
+        Writes writes,
+        LeaseOptions leases,
+        Duration storeLease,
+        NodeOptions.Timeouts timeouts,
+        boolean admitsUnleased) {
 
     /** How long the holder of a lock may act after its last check: the time after which a leader frees the lock. */
     private static final long LOCK_TRUST_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -47,6 +55,21 @@ public record Guarantees(
     /** Returns false for an election, which has nothing to lose. */
     public boolean hasState() {
         return content != Content.NONE;
+    }
+
+    /** Returns whether the group follows the rules D1 to D8. */
+    public boolean hasStoreLease() {
+        return writes != Writes.DISKS;
+    }
+
+    /** Returns whether the group follows the rules E1 to E4: any replica can continue it, and nothing is archived. */
+    public boolean isElection() {
+        return hasStoreLease() && !hasState();
+    }
+
+    /** D4, E2: returns whether the group continues by itself if all members of this configuration are gone. */
+    public boolean isReplaceable(Configuration configuration) {
+        return hasStoreLease() && (!admitsUnleased || ElectionIds.isLeased(configuration));
     }
 
     public Topology.Reads reads() {

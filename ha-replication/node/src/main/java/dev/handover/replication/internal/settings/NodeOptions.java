@@ -92,22 +92,36 @@ public record NodeOptions(
         return "true".equals(attributes.get(MemberAttributes.DISPOSABLE));
     }
 
-    /** Returns whether the node's groups follow the rules D1 to D8. Its store then has polled registers. */
+    /** Returns whether all groups of the node follow the rules D1 to D8. Otherwise, only its elections may. */
     public boolean hasStoreLease() {
         return topology instanceof Topology.Disposable;
+    }
+
+    /** E4: returns whether elections have their notices in a record, because their groups have no such register. */
+    public boolean hasElectionRecord() {
+        return !topology.storeLease().isZero() && !(hasStoreLease() && topology.store() == Topology.Store.DATABASE);
     }
 
     /** Decides what a group guarantees. */
     public Guarantees guarantees(GroupId group, Content content) {
         LeaseOptions leases = content == Content.SHARED_STATE ? sharedLeases : protocol.leases();
-        return new Guarantees(content, writes(group, content), leases, topology.storeLease(), timeouts);
+        Writes writes = writes(group, content);
+        return new Guarantees(
+                content,
+                writes,
+                leases,
+                writes == Writes.DISKS ? Duration.ZERO : topology.storeLease(),
+                timeouts,
+                hasElectionRecord());
     }
 
     private Writes writes(GroupId group, Content content) {
         // The short lease would end a job with a longer patience too early.
         boolean needsLongLease =
                 content == Content.NONE && timeouts.jobPatience().compareTo(Topology.DEFAULT_JOB_PATIENCE) > 0;
-        if (!hasStoreLease()) {
+        if (content == Content.NONE && hasElectionRecord()) {
+            return needsLongLease ? Writes.MEMORY : Writes.TWO_PLACES;
+        } else if (!hasStoreLease()) {
             return Writes.DISKS;
         } else if (persistence.table() == null || needsLongLease) {
             return Writes.MEMORY;

@@ -28,8 +28,15 @@ public sealed interface Topology {
     /** The read lease of shared state on disposable nodes. A failover waits for it. */
     Duration DEFAULT_READ_LEASE = Duration.ofMillis(200);
 
-    /** The patience of jobs on disposable nodes. */
+    /** The patience of jobs, unless there is a second site. */
     Duration DEFAULT_JOB_PATIENCE = Duration.ofSeconds(10);
+
+    /** Why a node refuses a group with state, unless it {@link #keepsState}. */
+    String NO_STATE =
+            "replicated data needs a place that outlives the instances, and ZooKeeper keeps only elections and"
+                    + " jobs. Give each node an id and a data directory (handover.node-id and"
+                    + " handover.data-directory), or use"
+                    + " your database as the store (handover.store=database)";
 
     /** Who decides about leaders and in-sync sets. */
     enum Store {
@@ -41,7 +48,7 @@ public sealed interface Topology {
         /** Returns the one store that the builder was given. */
         public static Store of(boolean voters, boolean database, boolean external, boolean disposable) {
             if (disposable && (voters || !database && !external)) {
-                throw needsDatabase();
+                throw needsStore();
             } else if (database && (voters || external) || voters && external) {
                 throw new IllegalArgumentException("both " + (database ? "database" : "voters") + " and "
                         + (database && voters ? "voters" : "configurationStore")
@@ -93,8 +100,20 @@ public sealed interface Topology {
         }
     }
 
-    /** Nodes with fixed names, whose disks outlive them. */
-    record Durable(Store store, CommitRule copies, Reads reads, @Nullable OtherSite otherSite) implements Topology {
+    /**
+     * Nodes with fixed names, whose disks outlive them.
+     *
+     * @param storeLease that of elections; zero if they are ordinary groups
+     */
+    record Durable(
+            Store store,
+            CommitRule copies,
+            Reads reads,
+            @Nullable OtherSite otherSite,
+            Duration storeLease,
+            boolean electsInMemory)
+            implements Topology {
+
         public Durable {
             refuse(
                     otherSite != null && reads == Reads.FOLLOWER_LEASES,
@@ -109,7 +128,7 @@ public sealed interface Topology {
     }
 
     /** Nodes with generated names and temporary directories. Their groups follow the rules D1 to D8. */
-    record Disposable(CommitRule copies, Reads reads, Duration storeLease) implements Topology {
+    record Disposable(Store store, CommitRule copies, Reads reads, Duration storeLease) implements Topology {
         private static final String REMEDY =
                 "; remove the setting, or give the node an id (HaNode.builder(NodeId)) and a dataDirectory";
 
@@ -118,12 +137,11 @@ public sealed interface Topology {
                     copies.spare() != Wish.NEVER,
                     "spare is 1 for a disposable node, so a single survivor would wait for a node that never returns"
                             + REMEDY);
-            NodeOptions.within("storeLease", storeLease, Duration.ofSeconds(5), Duration.ofHours(1));
         }
 
         @Override
-        public Store store() {
-            return Store.DATABASE;
+        public boolean electsInMemory() {
+            return true;
         }
     }
 
@@ -138,9 +156,15 @@ public sealed interface Topology {
         return null;
     }
 
-    /** Returns how long groups serve without the store; zero if there is no such limit. */
-    default Duration storeLease() {
-        return Duration.ZERO;
+    /** Returns how long elections and disposable groups serve without the store; zero if there is no such limit. */
+    Duration storeLease();
+
+    /** E1: returns whether a new replica of an election gets no directory. */
+    boolean electsInMemory();
+
+    /** Returns whether groups can have state, which needs a data directory or the database. */
+    default boolean keepsState() {
+        return this instanceof Durable || store() == Store.DATABASE;
     }
 
     /** The settings of a builder that make up a topology; null where the default applies. */
@@ -155,6 +179,9 @@ public sealed interface Topology {
         public @Nullable Integer replicas;
         /** Whether the previous release must be able to take part again, which cannot have a spare replica. */
         public boolean keepsWayBack;
+
+        /** Whether the store is one of the application that keeps no records. */
+        public boolean lacksRecords;
 
         public @Nullable Duration readLease;
         public @Nullable Boolean followerLeases;
@@ -189,7 +216,7 @@ public sealed interface Topology {
 
         /** Returns the patience of jobs; zero if they have none. */
         public Duration jobPatience() {
-            return jobPatience != null ? jobPatience : disposable ? DEFAULT_JOB_PATIENCE : Duration.ZERO;
+            return jobPatience != null ? jobPatience : otherSite == null ? DEFAULT_JOB_PATIENCE : Duration.ZERO;
         }
 
         /**
@@ -216,19 +243,12 @@ public sealed interface Topology {
             refuse(
                     otherSite == null && secondSite,
                     "secondSite is set without otherSite; name the nodes of the first site");
+            Duration lease = storeLease == null ? DEFAULT_STORE_LEASE : storeLease;
+            NodeOptions.within("storeLease", lease, Duration.ofSeconds(5), Duration.ofHours(1));
             if (!disposable) {
-                refuse(
-                        otherSite != null && !jobPatience().isZero(),
-                        "jobPatience is set with otherSite, which can lead without waiting for a job; remove the"
-                                + " setting");
-                refuse(
-                        storeLease != null || temporaryDirectory != null,
-                        (storeLease != null ? "storeLease" : "temporaryDirectory") + " is set for a node with an id and"
-                                + " a data directory, and only disposable nodes have it; remove the setting");
-                return new Durable(
-                        store, copies, reads, otherSite == null ? null : new OtherSite(otherSite, secondSite));
-            } else if (store != Store.DATABASE) {
-                throw needsDatabase();
+                return durable(store, copies, reads, lease);
+            } else if (store == Store.VOTERS || lacksRecords) {
+                throw needsStore();
             }
             refuse(
                     dataDirectory != null,
@@ -239,7 +259,27 @@ public sealed interface Topology {
                     otherSite != null,
                     "otherSite is set for a disposable node, and the sites name each other's nodes"
                             + Disposable.REMEDY);
-            return new Disposable(copies, reads, storeLease == null ? DEFAULT_STORE_LEASE : storeLease);
+            return new Disposable(store, copies, reads, lease);
+        }
+
+        private Durable durable(Store store, CommitRule copies, Reads reads, Duration lease) {
+            refuse(
+                    otherSite != null && !jobPatience().isZero(),
+                    "jobPatience is set with otherSite, which can lead without waiting for a job; remove the"
+                            + " setting");
+            refuse(
+                    otherSite != null && storeLease != null,
+                    "storeLease is set with otherSite, whose elections have none; remove the setting");
+            refuse(
+                    temporaryDirectory != null,
+                    "temporaryDirectory is set for a node with an id and a data directory, and only disposable nodes"
+                            + " have it; remove the setting");
+            if (otherSite != null || lacksRecords) {
+                OtherSite other = otherSite == null ? null : new OtherSite(otherSite, secondSite);
+                return new Durable(store, copies, reads, other, Duration.ZERO, false);
+            }
+            // Voters that all stop cannot store that an election is closed, and the previous release needs its log.
+            return new Durable(store, copies, reads, null, lease, store != Store.VOTERS && !keepsWayBack);
         }
 
         private Wish wish(String lack) {
@@ -271,9 +311,10 @@ public sealed interface Topology {
         return member.protocolVersion() < SPARE_WIRE_VERSION;
     }
 
-    private static IllegalArgumentException needsDatabase() {
-        return new IllegalArgumentException("a node without an id is disposable, and needs a database as its only"
-                + " store; call HaNode.Builder.database, or use HaNode.builder(NodeId) with a dataDirectory");
+    private static IllegalArgumentException needsStore() {
+        return new IllegalArgumentException("a node without an id is disposable, and needs a database or ZooKeeper as"
+                + " its only store; call HaNode.Builder.database or configurationStore, or use HaNode.builder(NodeId)"
+                + " with a dataDirectory");
     }
 
     private static void refuse(boolean forbidden, String message) {

@@ -38,7 +38,8 @@ public final class AwaitedNodes {
     /** Logs a warning when the replica has waited for one command timeout. It is logged once for the same nodes. */
     void warnIfOverdue(long nowNanos) {
         List<NodeId> awaited = awaited(replica.standing());
-        if (awaited.isEmpty() || replica.node().options().hasStoreLease()) { // such a node logs its own restart
+        Configuration known = replica.standing().configuration();
+        if (awaited.isEmpty() || known != null && replica.guarantees().isReplaceable(known)) { // the restart is logged
             reachedNanos = nowNanos;
             warnedOf = awaited;
         } else if (nowNanos - reachedNanos >= timeoutNanos && !awaited.equals(warnedOf)) {
@@ -101,7 +102,19 @@ public final class AwaitedNodes {
         if (configuration == null || awaited.isEmpty()) {
             return "";
         }
-        if (replica.node().options().isDisposable()) {
+        if (replica.guarantees().isElection() && !replica.guarantees().isReplaceable(configuration)) {
+            return "The last leader of election " + replica.group()
+                    + " may be of an earlier release, which has no store lease, and this node cannot reach"
+                    + " the in-sync replicas "
+                    + awaited
+                    + ". Start one of them with its data directory. If they are gone for good, stop all"
+                    + " instances and run 'ha-admin group forget "
+                    + replica.group() + " " + replica.node().toolOptions() + "'";
+        } else if (replica.guarantees().isElection()) {
+            return "This node cannot reach the in-sync replicas " + awaited + " of election " + replica.group()
+                    + ". If they have ended, it continues here by itself after the store lease and a margin,"
+                    + " by default about 35 s, or 10 s if there was only one";
+        } else if (replica.node().options().isDisposable()) {
             return "This node cannot reach the in-sync replicas " + awaited + " of group " + replica.group()
                     + ". If they have ended, the group continues here by itself after the store lease and a margin,"
                     + " by default about 45 s, or a few seconds if there was only one or writeThrough is set";

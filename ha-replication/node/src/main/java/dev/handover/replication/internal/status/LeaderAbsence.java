@@ -10,6 +10,7 @@ import dev.handover.replication.internal.values.StoreProblem;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /**
  * Detects that a replica has had no serving leader for longer than a failover takes, so that the group's leader tasks
@@ -24,11 +25,15 @@ final class LeaderAbsence {
     /** A disposable group that still waits for its restart after this time will do so for a lease. */
     private static final long RESTART_NANOS = TimeUnit.SECONDS.toNanos(4);
 
+    /** The text is made this often. Hundreds of elections may wait at once. */
+    private static final long EXPLANATION_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final ReplicaContext replica;
     private final Departures departures;
     private final long patienceNanos;
     private boolean absent;
     private long sinceNanos;
+    private long explainedNanos;
     private volatile @Nullable String explanation;
 
     LeaderAbsence(ReplicaContext replica, Departures departures) {
@@ -61,7 +66,8 @@ final class LeaderAbsence {
             absent = false;
             explanation = null;
             if (reported && now.fault() == null) {
-                LOG.info("{} the group has a leader again: {}", replica.label(), now.leader());
+                LOG.atLevel(level(Level.INFO, "has a leader again"))
+                        .log("{} the group has a leader again: {}", replica.label(), now.leader());
             }
             return reported;
         }
@@ -75,16 +81,24 @@ final class LeaderAbsence {
         if (lacked < patienceNanos && !restarts && !reported) {
             return false;
         }
+        if (reported && nowNanos - explainedNanos < EXPLANATION_NANOS) {
+            return false;
+        }
+        explainedNanos = nowNanos;
         explanation = "Group " + replica.group() + " has no leader that this node reaches, so its leader tasks may run"
                 + " nowhere. " + cause();
         if (!reported) {
             if (isExpected()) {
                 LOG.info("{} the leader has stopped in order before this node, which stops too", replica.label());
             } else {
-                LOG.warn("{} {}", replica.label(), explanation);
+                LOG.atLevel(level(Level.WARN, "has no leader")).log("{} {}", replica.label(), explanation);
             }
         }
         return !reported;
+    }
+
+    private Level level(Level usual, String text) {
+        return replica.node().electionLines().level(replica.group(), usual, text);
     }
 
     private boolean lacksLeader(Standing now) {

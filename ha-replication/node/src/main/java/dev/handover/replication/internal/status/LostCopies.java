@@ -36,6 +36,7 @@ final class LostCopies {
                 || now.role() != Role.LEARNER
                 || now.fault() != null
                 || configuration == null
+                || replica.guarantees().isReplaceable(configuration)
                 || !replica.node().hasUniqueId() // another process with this id may have the log
                 || !configuration.inSync().stream().allMatch(this::isMissing)) {
             warning = "";

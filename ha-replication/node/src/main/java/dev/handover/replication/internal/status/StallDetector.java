@@ -104,9 +104,9 @@ final class StallDetector {
         if (awaitsStore) {
             needs.add(store == null ? name.does("answers", "answer") : store.until());
             causes.add(
-                    replica.node().options().hasStoreLease()
-                            ? "Its store lease has ended, and only the database knows whether other instances have"
-                                    + " continued the group meanwhile"
+                    replica.guarantees().hasStoreLease()
+                            ? "Its store lease has ended, and only " + name.does("knows", "know")
+                                    + " whether other instances have" + " continued the group meanwhile"
                             : "The process has stood still, no other replica is in sync, and only the configuration"
                                     + " store knows whether the group was restored elsewhere meanwhile");
         }

@@ -176,7 +176,7 @@ public final class StatusBoard {
             followers = core.followers();
             if (!absence.isExpected()) {
                 awaitedNodes.warnIfOverdue(nowNanos);
-                if (!replica.node().options().hasStoreLease() || absence.explanation() == null) { // one is enough
+                if (!replica.guarantees().hasStoreLease() || absence.explanation() == null) { // one is enough
                     redundancyLog.warnIfOverdue(redundancy.now(), nowNanos);
                 }
             }

@@ -9,6 +9,8 @@ import dev.handover.logging.Loggers;
 import dev.handover.replication.register.Register;
 import dev.handover.replication.register.RegisterChange.Decision;
 import dev.handover.replication.register.internal.PolledRegisters;
+import dev.handover.replication.register.internal.RecordRegisters;
+import dev.handover.replication.register.internal.RegisterRecords;
 import dev.handover.replication.transport.Transport;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,13 +21,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The secret with which the nodes of a cluster recognise each other, if their store is a database. The first node
- * stores a random one. A node that finds none later stores its own again. A node that finds another one uses it, and
- * keeps the earlier ones for peers that have not read it yet. Any thread.
+ * The secret with which the nodes of a cluster recognise each other, if their store is a database or they are
+ * disposable. The first node stores a random one. A node that finds none later stores its own again. A node that finds
+ * another one uses it, and keeps the earlier ones for peers that have not read it yet. Any thread.
  */
 public final class ClusterSecret {
     /** Name of the register. It is outside the names of groups and records, so no tool lists or copies it. */
     static final String REGISTER = "secret";
+
+    /** Name of the record that has the secret in other stores. */
+    public static final String RECORD = "secret";
 
     private static final Logger LOG = Loggers.of(ClusterSecret.class);
     private static final int BYTES = 32;
@@ -40,6 +45,8 @@ public final class ClusterSecret {
     private volatile List<byte[]> secrets = List.of();
 
     private volatile @Nullable Registration observation;
+    private volatile String name = REGISTER;
+    private volatile String storeName = "the database";
     private volatile boolean closed;
 
     public ClusterSecret(Environment environment, NodeId self) {
@@ -48,14 +55,16 @@ public final class ClusterSecret {
     }
 
     /**
-     * Closes the transport to strangers if the store is a database, and begins to read the secret. Call it before the
+     * Closes the transport to strangers if the cluster has a secret, and begins to read the secret. Call it before the
      * transport starts.
      *
      * @throws IllegalArgumentException if the transport cannot check a secret
      */
-    public void guard(ConfigurationStore store, Transport transport) {
-        if (store instanceof PolledRegisters.Holder holder) {
-            guard(holder.registers(), transport);
+    public void guard(ConfigurationStore store, boolean isDisposable, Transport transport) {
+        if (store instanceof PolledRegisters.Holder || isDisposable) {
+            name = nameIn(store);
+            storeName = store.description().name();
+            guard(RecordRegisters.of(environment, store), transport);
         } else {
             known.complete(null);
         }
@@ -67,7 +76,7 @@ public final class ClusterSecret {
             needed = transport.requireSecret(() -> secrets);
         } catch (UnsupportedOperationException e) {
             throw new IllegalArgumentException(
-                    "with a database as the store, peers must prove a secret, and the transport "
+                    "with a database as the store or disposable nodes, peers must prove a secret, and the transport "
                             + transport.getClass().getName() + " cannot check it. Use NettyTransport, or implement"
                             + " Transport.requireSecret; a transport that wraps another one passes the call on",
                     e);
@@ -76,7 +85,7 @@ public final class ClusterSecret {
             known.complete(null);
             return;
         }
-        observation = registers.observe(REGISTER, (register, begunNanos) -> {
+        observation = registers.observe(name, (register, begunNanos) -> {
             byte[] stored = secretIn(register);
             if (stored == null) {
                 store(registers);
@@ -88,8 +97,16 @@ public final class ClusterSecret {
     }
 
     /** Reads the secret for a tool, which never stores one. The list is empty if no node has stored one. */
-    public static CompletableFuture<List<byte[]>> read(PolledRegisters registers) {
-        return registers.read(REGISTER).thenApply(register -> {
+    public static CompletableFuture<List<byte[]>> read(Environment environment, ConfigurationStore store) {
+        return read(RecordRegisters.of(environment, store), nameIn(store));
+    }
+
+    private static String nameIn(ConfigurationStore store) {
+        return store instanceof PolledRegisters.Holder ? REGISTER : RegisterRecords.PREFIX + RECORD;
+    }
+
+    static CompletableFuture<List<byte[]>> read(PolledRegisters registers, String name) {
+        return registers.read(name).thenApply(register -> {
             byte[] stored = secretIn(register);
             return stored == null ? List.of() : List.of(stored);
         });
@@ -112,7 +129,7 @@ public final class ClusterSecret {
         }
         byte[] proposal = ownOrNew();
         registers
-                .<byte[]>change(REGISTER, present -> {
+                .<byte[]>change(name, present -> {
                     byte[] stored = secretIn(present);
                     return stored == null ? Decision.store(proposal, proposal) : Decision.keep(stored);
                 })
@@ -122,8 +139,9 @@ public final class ClusterSecret {
                         use(stored);
                     } else if (!closed && secrets.isEmpty() && warned.compareAndSet(false, true)) {
                         LOG.warn(
-                                "[{}] connects to no other node until it has the cluster's secret from the database: {}",
+                                "[{}] connects to no other node until it has the cluster's secret from {}: {}",
                                 self,
+                                storeName,
                                 IoErrors.reason(failure));
                     } else {
                         LOG.debug("[{}] could not store the cluster's secret", self, failure);
@@ -155,9 +173,10 @@ public final class ClusterSecret {
             secrets = List.copyOf(next);
             if (!before.isEmpty()) {
                 LOG.warn(
-                        "[{}] the database has another secret for this cluster, so it was emptied or replaced. This"
+                        "[{}] {} has another secret for this cluster, so it was emptied or replaced. This"
                                 + " node accepts the new one, too",
-                        self);
+                        self,
+                        storeName);
             } else if (warned.get()) {
                 LOG.info("[{}] has the cluster's secret now, and connects to the other nodes", self);
             }

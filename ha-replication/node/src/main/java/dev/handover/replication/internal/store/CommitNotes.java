@@ -47,6 +47,7 @@ public final class CommitNotes {
         this.replica = replica;
         this.owner = owner;
         this.store = store;
+        unsupported = replica.guarantees().isElection(); // E3: its log may be replaced
     }
 
     /** Returns whether this replica leads and has committed more than the store has recorded. */

@@ -10,6 +10,7 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.StoreRefusedException;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.coordination.VersionedRecord;
+import dev.handover.coordination.internal.LeaseStore;
 import dev.handover.event.HaEvent;
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
@@ -21,6 +22,7 @@ import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.FeatureLevels;
 import dev.handover.replication.protocol.RebuildAdvice;
 import dev.handover.replication.protocol.RecoveredReplica;
+import dev.handover.replication.protocol.internal.state.ElectionIds;
 import dev.handover.replication.recovery.SkippedEntries;
 import dev.handover.replication.register.GroupRecord;
 import dev.handover.replication.register.RegisterChange;
@@ -186,7 +188,7 @@ public final class ConfigurationStoreClient {
         }
         Configuration stored = found == null ? null : found.configuration();
         boolean back = stored == null || stored.epoch() < known.epoch() || isForked(known, stored);
-        boolean continuesItself = replica.node().options().hasStoreLease(); // and has its own report
+        boolean continuesItself = replica.guarantees().hasStoreLease(); // and has its own report
         boolean changed = rolledBack.getAndSet(back) != back;
         if (changed) {
             owner.storeRolledBack(back);
@@ -337,7 +339,9 @@ public final class ConfigurationStoreClient {
         CompletableFuture<Long> answer;
         try {
             CompletableFuture<Void> others = findFormerNodes(self);
-            answer = boot(self, bootCounter).thenCombine(others, (before, looked) -> before);
+            answer = boot(self, bootCounter)
+                    .thenCombine(others, (before, looked) -> before)
+                    .thenCombine(replica.extensions().beforeBoot(), (before, done) -> before);
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }
@@ -347,9 +351,14 @@ public final class ConfigurationStoreClient {
     /** A disposable replica starts only once, so it needs no boot record. */
     private CompletableFuture<Long> boot(ReplicaId self, long bootCounter) {
         NodeOptions options = replica.node().options();
-        if (!options.hasStoreLease() || !(store instanceof PolledRegisters.Holder polled)) {
+        if (ElectionIds.isInMemory(self) && store instanceof LeaseStore servers) {
+            return servers.admit(replica.group(), self).thenApply(admitted -> 0L);
+        } else if (options.hasStoreLease() && options.hasElectionRecord()) {
+            return CompletableFuture.completedFuture(0L);
+        } else if (!options.hasStoreLease()) {
             return store.recordBoot(replica.group(), self, bootCounter);
         }
+        PolledRegisters.Holder polled = (PolledRegisters.Holder) store;
         RegisterChange<Boolean> join = RestartRules.join(
                 options.topology().storeLease().toNanos(), replica.environment().currentTimeMillis());
         return polled.registers()

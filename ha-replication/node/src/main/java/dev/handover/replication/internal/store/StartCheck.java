@@ -9,6 +9,7 @@ import dev.handover.replication.protocol.RebuildAdvice;
 import dev.handover.replication.protocol.RecoveredReplica;
 import dev.handover.replication.protocol.RecoveredReplica.EpochStart;
 import dev.handover.replication.recovery.CommittedPosition;
+import dev.handover.replication.recovery.FirstEpoch;
 import dev.handover.replication.recovery.GroupRemoval;
 import dev.handover.replication.recovery.MovedGroup;
 import dev.handover.replication.recovery.internal.Succession;
@@ -50,15 +51,20 @@ final class StartCheck {
      */
     CompletableFuture<Optional<VersionedConfiguration>> before(
             CompletableFuture<Optional<VersionedConfiguration>> read) {
-        return passed
-                ? read
-                : read.thenCompose(newGroup::before)
-                        .thenCompose(this::withFirstEpoch)
-                        .thenCombine(CommittedPosition.read(store, replica.group()), (found, committed) -> {
-                            found.ifPresent(stored -> check(stored.configuration(), committed.orElse(null)));
-                            passed = true;
-                            return found;
-                        });
+        if (passed) {
+            return read;
+        }
+        CompletableFuture<Optional<CommittedPosition>> noted =
+                replica.guarantees().isElection()
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : CommittedPosition.read(store, replica.group());
+        return read.thenCompose(newGroup::before)
+                .thenCompose(this::withFirstEpoch)
+                .thenCombine(noted, (found, committed) -> {
+                    found.ifPresent(stored -> check(stored.configuration(), committed.orElse(null)));
+                    passed = true;
+                    return found;
+                });
     }
 
     /** Returns the epoch with which this replica creates the group. It is known when {@link #before} has completed. */
@@ -70,7 +76,12 @@ final class StartCheck {
         return found.isPresent()
                 ? CompletableFuture.completedFuture(found)
                 : GroupRemoval.epochOfNewGroup(store, replica.group()).thenApply(epoch -> {
-                    firstEpoch = epoch;
+                    // E1: nothing else may show that the store has lost an election
+                    firstEpoch = replica.guarantees().isElection()
+                            ? Math.max(
+                                    epoch,
+                                    FirstEpoch.floor(replica.environment().now()))
+                            : epoch;
                     return found;
                 });
     }

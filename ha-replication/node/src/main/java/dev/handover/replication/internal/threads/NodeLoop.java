@@ -54,6 +54,9 @@ public final class NodeLoop extends Worker {
         /** Returns whether the group needs rare ticks while it rests: for pledges (R32), or to notice a stall. */
         boolean renewsAtRest();
 
+        /** Returns whether such a tick is due. It is asked every four heartbeats. */
+        boolean isRenewalDue(long nowNanos);
+
         /** Proposes waiting commands, requests reads, and executes effects. Called after all waiting tasks were run. */
         void flush();
 
@@ -342,7 +345,7 @@ public final class NodeLoop extends Worker {
             Member replica = each.next();
             if (replica.isTicked() || !replica.renewsAtRest()) {
                 each.remove();
-            } else {
+            } else if (replica.isRenewalDue(nowNanos)) {
                 replica.tick();
             }
         }

@@ -57,7 +57,9 @@ public final class RowWriter {
     private final Replica replica;
     private final Environment environment;
     private final WriteThroughRows table;
-    private final ArchiveExtension archive;
+    /** Null for an election, which has only marks. */
+    private final @Nullable ArchiveExtension archive;
+
     private final boolean hasState;
     private final long stuckNanos;
 
@@ -68,11 +70,11 @@ public final class RowWriter {
     private long retryNanos;
     private String problem = "";
 
-    public RowWriter(Replica replica, WriteThroughRows table, ArchiveExtension archive, boolean hasState) {
+    public RowWriter(Replica replica, WriteThroughRows table, @Nullable ArchiveExtension archive) {
         this.replica = replica;
         this.table = table;
         this.archive = archive;
-        this.hasState = hasState;
+        hasState = archive != null;
         environment = replica.environment();
         stuckNanos = replica.node().options().timeouts().command().toNanos() / 2;
     }
@@ -179,8 +181,10 @@ public final class RowWriter {
 
     /** A link to an earlier history does not count, because a successor of an earlier release would not follow it. */
     private long restorableTo(Rows present) {
-        return archive.restorableTo(
-                replica.group(), present.begun.configuration().lineage());
+        return archive == null
+                ? 0
+                : archive.restorableTo(
+                        replica.group(), present.begun.configuration().lineage());
     }
 
     /** Returns whether a successor would find all entries up to this one in the database. */
@@ -214,7 +218,7 @@ public final class RowWriter {
 
     /** Returns why commands are refused; empty if they are not. */
     public synchronized String backlog() {
-        return !isStuck(replica.nowNanos())
+        return archive == null || !isStuck(replica.nowNanos())
                 ? ""
                 : (WriteThroughIds.always(replica.self()) ? "writeThrough is set" : "this is the only instance in sync")
                         + ", so each change must be stored in the database "

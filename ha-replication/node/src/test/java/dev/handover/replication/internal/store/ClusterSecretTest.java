@@ -30,7 +30,7 @@ class ClusterSecretTest {
         Supplier<List<byte[]>> first = start();
         assertThat(start().get()).containsExactly(database.content);
         assertThat(first.get()).containsExactly(database.content);
-        assertThat(ClusterSecret.read(database).join()).containsExactly(database.content);
+        assertThat(ClusterSecret.read(database, ClusterSecret.REGISTER).join()).containsExactly(database.content);
         assertThat(database.content).hasSize(32).isNotEqualTo(new byte[32]);
     }
 
