@@ -35,7 +35,7 @@ final class JobCommands {
         if (verb.equals("list")) {
             output.print("jobs", jobs.stream().map(JobCommands::describe).toList());
             if (jobs.isEmpty()) {
-                output.say("no job is stored there");
+                output.say("no job is stored there" + Store.clusters(store));
             }
             return ExitCode.DONE;
         }

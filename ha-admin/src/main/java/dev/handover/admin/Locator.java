@@ -161,8 +161,8 @@ final class Locator {
         } else if (reply.kind() == Kind.OTHER) {
             return "the program there is no node. " + PORT;
         } else if (text.contains("prove the secret")) {
-            return "this node uses a database, and answers only with the secret that is kept there. Give "
-                    + Database.OPTION + " with the application's JDBC URL instead";
+            return "this node answers only with the secret that is kept in its database or ZooKeeper. Give "
+                    + Database.OPTION + " with the application's JDBC URL instead, or --zookeeper";
         } else if (text.startsWith("malformed")) {
             return "this node runs an older release, which cannot name its configuration store. " + NAME_STORE;
         }

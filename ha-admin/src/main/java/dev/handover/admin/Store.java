@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -39,6 +41,7 @@ final class Store {
     private static final String ZOOKEEPER = "--zookeeper";
     private static final String VOTERS = "--voters";
     private static final String CLUSTER = "--cluster";
+    private static final String DEFAULT_CLUSTER = "handover";
 
     private Store() {}
 
@@ -93,7 +96,51 @@ final class Store {
             return new Database(arguments).store(mayBeNew);
         }
         Locator.locate(arguments);
-        return arguments.has(VOTERS) ? voters(arguments) : zooKeeper(arguments);
+        if (arguments.has(VOTERS)) {
+            return voters(arguments);
+        }
+        ConfigurationStore store = zooKeeper(arguments);
+        try {
+            // After a loss, the only cluster that is left may be another one.
+            if (mayBeNew
+                    || arguments.isFound(ZOOKEEPER)
+                    || !(store instanceof ZooKeeperConfigurationStore found)
+                    || !choosesOther(found, arguments)) {
+                return store;
+            }
+        } catch (IOException | RuntimeException e) {
+            store.close();
+            throw e;
+        }
+        store.close();
+        return zooKeeper(arguments);
+    }
+
+    /** Adds the options of the only cluster, unless the default one exists. Returns whether that needs another path. */
+    private static boolean choosesOther(ZooKeeperConfigurationStore store, Arguments arguments) throws IOException {
+        SortedMap<String, String> clusters = answer(store.clusters(), store);
+        boolean chooses = !arguments.has(CLUSTER) && !clusters.isEmpty() && !clusters.containsKey(DEFAULT_CLUSTER);
+        if (chooses && clusters.size() > 1) {
+            throw new IllegalArgumentException("--cluster is missing: choose one of " + clusters.keySet());
+        } else if (chooses) {
+            arguments.found(CLUSTER, clusters.firstKey(), "ZooKeeper");
+        }
+        String ofNodes = clusters.get(Objects.requireNonNullElse(arguments.get(CLUSTER), DEFAULT_CLUSTER));
+        if (ofNodes != null && !ofNodes.equals("default") && !arguments.has("--node-cluster")) {
+            arguments.found("--node-cluster", ofNodes, "ZooKeeper");
+        }
+        return chooses;
+    }
+
+    /** Returns a further sentence that names the clusters in a ZooKeeper; empty for other stores. */
+    static String clusters(ConfigurationStore store) throws IOException {
+        if (!(store instanceof ZooKeeperConfigurationStore zooKeeper)) {
+            return "";
+        }
+        Set<String> all = answer(zooKeeper.clusters(), store).keySet();
+        return all.isEmpty()
+                ? ". This ZooKeeper has no cluster; check the chroot"
+                : ". Its clusters are " + all + "; choose one with " + CLUSTER;
     }
 
     static ConfigurationStore voters(Arguments arguments) throws IOException {

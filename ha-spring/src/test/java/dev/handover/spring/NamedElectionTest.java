@@ -82,6 +82,10 @@ class NamedElectionTest {
                 .withBean(Billing.class);
     }
 
+    private static long epoch(HaNode node) {
+        return ((Leadership.Leading) node.leadership("billing").current()).epoch();
+    }
+
     private ApplicationContextRunner withElectionPath() {
         return billing(new ApplicationContextRunner())
                 .withPropertyValues(
@@ -98,7 +102,7 @@ class NamedElectionTest {
             billing(memory.runner("b")).run(second -> {
                 Memory.inSync(
                         second.getBean(HaNode.class).log(GroupId.of("billing")).orElseThrow());
-                assertThat(a.bill(0)).contains(1L);
+                assertThat(a.bill(0)).contains(epoch(first.getBean(HaNode.class)));
                 assertThat(second.getBean(Billing.class).bill(0)).isEmpty();
             });
         });
@@ -127,7 +131,7 @@ class NamedElectionTest {
                 .run(context -> {
                     Billing billing = context.getBean(Billing.class);
                     Await.until("it leads", () -> billing.gained().contains("billing"));
-                    assertThat(billing.bill(0)).contains(1L);
+                    assertThat(billing.bill(0)).contains(epoch(context.getBean(HaNode.class)));
                 });
     }
 
@@ -164,25 +168,47 @@ class NamedElectionTest {
 
     @Test
     @Tag(Tier.SYSTEM)
-    void shouldBeReadyButNotHealthyAfterTheLastInstanceWasReplaced() {
+    void shouldContinueWithoutTheDiskOfTheLastInstance() {
+        List<Long> tokens = new CopyOnWriteArrayList<>();
+        for (String name : List.of("old", "new")) {
+            billing(memory.runner(name))
+                    .run(context -> tokens.add(Await.value(
+                                    "it leads",
+                                    () -> context.getBean(Billing.class).bill(0),
+                                    Optional::isPresent)
+                            .orElseThrow()));
+        }
+        assertThat(tokens.get(1)).isGreaterThan(tokens.get(0));
+    }
+
+    @Test
+    @Tag(Tier.SYSTEM)
+    void shouldBeReadyButNotHealthyAfterTheLastInstanceWithDataWasReplaced() {
         billing(memory.runner("old"))
-                .run(context -> Await.until(
-                        "it leads", () -> context.getBean(Billing.class).bill(0).isPresent()));
-        billing(memory.runner("new")).run(context -> {
-            AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
-            HealthIndicator health =
-                    (HealthIndicator) Boot4Health.composite(new GroupsHealth(context.getBean(HaNode.class)))
-                            .getContributor("billing");
-            Await.until("it is not healthy", () -> health.health().getStatus().equals(Status.OUT_OF_SERVICE));
-            assertThat(health.health().getDetails().get("leaderless"))
-                    .asString()
-                    .contains("start node old", "handover.store=database");
-            ApplicationAvailability availability = context.getBean(ApplicationAvailability.class);
-            Await.until( // health reads the status, while readiness follows an event about it
-                    "it is ready, so that an ordered start gets to the instance that is awaited",
-                    Duration.ofSeconds(10), // after a minute, it would be ready anyway
-                    () -> availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC);
-            assertThat(health.health().getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
-        });
+                .withBean(StateMachinesTest.OrderBook.class)
+                .withPropertyValues("handover.join=start")
+                .run(context -> Memory.inSync(
+                        context.getBean(HaNode.class).log(GroupId.of("orders")).orElseThrow()));
+        billing(memory.runner("new"))
+                .withBean(StateMachinesTest.OrderBook.class)
+                .withPropertyValues("handover.join=start")
+                .run(context -> {
+                    AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+                    HealthIndicator health =
+                            (HealthIndicator) Boot4Health.composite(new GroupsHealth(context.getBean(HaNode.class)))
+                                    .getContributor("orders");
+                    Await.until(
+                            "it is not healthy",
+                            () -> health.health().getStatus().equals(Status.OUT_OF_SERVICE));
+                    assertThat(health.health().getDetails().get("leaderless"))
+                            .asString()
+                            .contains("start node old");
+                    ApplicationAvailability availability = context.getBean(ApplicationAvailability.class);
+                    Await.until( // health reads the status, while readiness follows an event about it
+                            "it is ready, so that an ordered start gets to the instance that is awaited",
+                            Duration.ofSeconds(10), // after a minute, it would be ready anyway
+                            () -> availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC);
+                    assertThat(health.health().getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
+                });
     }
 }

@@ -215,7 +215,8 @@ class PropertiesCheckTest {
                         "handover.snapshot-interval=1ms",
                         "handover.guards.inventory.control-reserve=-1", // refused by the guard
                         "handover.groups.no-bean=orders",
-                        "handover.transport.port=http") // and the name, the directory and the host are missing
+                        "handover.data-directory=" + directory,
+                        "handover.transport.port=http") // and the name and the host are missing
                 .run(context -> assertThat(context)
                         .getFailure()
                         .isInstanceOf(InvalidPropertyException.class)
@@ -238,7 +239,6 @@ class PropertiesCheckTest {
                                         "handover.groups.no-bean",
                                         "handover.transport.port",
                                         "handover.node-id",
-                                        "handover.data-directory",
                                         "handover.transport.host")));
     }
 

@@ -2,8 +2,11 @@ package dev.handover.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.FreePort;
 import dev.handover.ProjectFiles;
+import dev.handover.Tier;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.harness.Program;
 import java.io.File;
 import java.io.IOException;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,8 +88,31 @@ class ReadmeStepsIT {
 
     @Test
     void shouldOpenTheBreakerAndMoveTheJobToGreenAndBack() throws IOException {
+        follow(find("```properties\n(.*?)```"));
+    }
+
+    @Test
+    @Tag(Tier.EXTENDED)
+    @SuppressWarnings("deprecation") // the embedded ZooKeeper keeps working
+    void shouldDoTheSameOnZooKeeperWithOnlyTheStoreChanged() throws Exception {
+        try (EmbeddedZooKeeper server = EmbeddedZooKeeper.builder()
+                .dataDirectory(directory.resolve("zookeeper"))
+                .start()) {
+            server.awaitServing(Await.LIMIT);
+            String store = find("`(handover.zookeeper.connect-string=.*?)`")
+                    .get(0)
+                    .replaceAll("=.*", "=" + server.connectString());
+
+            follow(find("```properties\n(.*?)```").stream()
+                    .filter(lines -> !lines.startsWith("spring.datasource"))
+                    .map(lines -> lines.replace("handover.store=database", store))
+                    .toList());
+        }
+    }
+
+    private void follow(List<String> properties) throws IOException {
         Path classes = compile();
-        Files.write(classes.resolve("application.properties"), find("```properties\n(.*?)```"));
+        Files.write(classes.resolve("application.properties"), properties);
         List<String> commands = find("```sh\n(.*?)```");
         List<String> kills = find("`(kill .*?)`");
         String script = String.join(

@@ -65,8 +65,7 @@ class StorePropertyTest {
         zookeeper | handover.write-through=true      | handover.write-through: applies only to disposable instances
         zookeeper | handover.write-through-groups=a  | handover.write-through-groups: applies only to disposable
         zookeeper | handover.archive.beside-table=on | handover.archive.beside-table: applies only to disposable
-        zookeeper | handover.store-lease=30s         | handover.store-lease: applies only to disposable instances
-        zookeeper | handover.temporary-directory=tmp | handover.temporary-directory: applies only to disposable
+        voters    | handover.temporary-directory=tmp | handover.temporary-directory: applies only to disposable
         """)
     void shouldRefuseWhatContradictsAnotherStore(String store, String property, String problem) {
         runner.withPropertyValues("handover.store=" + store, property)

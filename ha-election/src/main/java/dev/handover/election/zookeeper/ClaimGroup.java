@@ -4,6 +4,7 @@ import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.StoreRefusedException;
+import java.util.List;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooKeeper;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * belongs. Refuses a replica of another cluster, because its node would never connect to those of the group.
  *
  * <p>The first replica of a new group claims it. So does any replica in the in-sync set, because it has kept the group,
- * under whatever name before. Groups of earlier releases have no owner until then, and accept every replica.
+ * under whatever name before. An election has no such replica after a restart, so any may claim it when no member runs.
+ * Groups of earlier releases have no owner until then, and accept every replica.
  */
 final class ClaimGroup extends ZooKeeperOperation<Boolean> {
     private static final int FORMAT = 1;
@@ -25,14 +27,22 @@ final class ClaimGroup extends ZooKeeperOperation<Boolean> {
     private final GroupId group;
     private final ReplicaId replica;
     private final String cluster;
+    private final boolean isElection;
 
-    ClaimGroup(ZooKeeperSession session, Paths paths, GroupId group, ReplicaId replica, String cluster) {
+    ClaimGroup(
+            ZooKeeperSession session,
+            Paths paths,
+            GroupId group,
+            ReplicaId replica,
+            String cluster,
+            boolean isElection) {
         super("claim of " + paths.group(group));
         this.session = session;
         this.paths = paths;
         this.group = group;
         this.replica = replica;
         this.cluster = cluster;
+        this.isElection = isElection;
     }
 
     @Override
@@ -80,14 +90,39 @@ final class ClaimGroup extends ZooKeeperOperation<Boolean> {
     }
 
     private void decide(ZooKeeper zooKeeper, String owner, int version, boolean exists, byte @Nullable [] stored) {
-        boolean inSync;
+        List<ReplicaId> inSync;
         try {
-            inSync = exists && isInSync(stored);
+            inSync = exists ? inSync(stored) : List.of();
         } catch (MalformedContentException e) {
             fail(e);
             return;
         }
-        if (inSync || (owner.isEmpty() && !exists)) {
+        if (isElection && !owner.isEmpty()) {
+            zooKeeper.getChildren(
+                    paths.nodes(),
+                    false,
+                    (int rc, String p, Object context, List<String> running) -> {
+                        Code code = Code.get(rc);
+                        if (code == Code.OK || code == Code.NONODE) {
+                            claim(zooKeeper, owner, version, code == Code.NONODE || isAbandoned(inSync, running));
+                        } else {
+                            trouble(code, p);
+                        }
+                    },
+                    null);
+        } else {
+            claim(zooKeeper, owner, version, inSync.contains(replica) || owner.isEmpty() && !exists);
+        }
+    }
+
+    private boolean isAbandoned(List<ReplicaId> inSync, List<String> running) {
+        return inSync.stream()
+                .map(ReplicaId::node)
+                .noneMatch(node -> !node.equals(replica.node()) && running.contains(node.value()));
+    }
+
+    private void claim(ZooKeeper zooKeeper, String owner, int version, boolean mayClaim) {
+        if (mayClaim) {
             zooKeeper.setData(
                     paths.group(group),
                     encode(),
@@ -107,10 +142,10 @@ final class ClaimGroup extends ZooKeeperOperation<Boolean> {
         }
     }
 
-    private boolean isInSync(byte @Nullable [] stored) throws MalformedContentException {
+    private List<ReplicaId> inSync(byte @Nullable [] stored) throws MalformedContentException {
         Configuration configuration = ZooKeeperRequests.configuration(paths.configuration(group), stored, 0)
                 .configuration();
-        return configuration.inSync().contains(replica);
+        return configuration.inSync();
     }
 
     private void create(ZooKeeper zooKeeper) {
@@ -149,7 +184,7 @@ final class ClaimGroup extends ZooKeeperOperation<Boolean> {
         return Content.ofFormat(FORMAT).with("cluster", cluster).encode();
     }
 
-    private static String decode(byte[] data) throws MalformedContentException {
+    static String decode(byte[] data) throws MalformedContentException {
         Content content = Content.decode(data, FORMAT);
         String owner = content.take("cluster");
         content.expectNoMore();

@@ -16,6 +16,7 @@ import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.coordination.VersionedRecord;
+import dev.handover.coordination.internal.LeaseStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ import java.util.function.Supplier;
  * The store as one node uses it. Nodes may share a session. When a node closes this object, only its own watches and
  * announcements end.
  */
-final class NodeStore implements ConfigurationStore, Membership, RecordStore, Expiring {
+final class NodeStore implements ConfigurationStore, Membership, RecordStore, Expiring, LeaseStore {
     private static final String CLOSED = "the store is closed";
 
     private final ZooKeeperConfigurationStore store;
@@ -72,7 +73,7 @@ final class NodeStore implements ConfigurationStore, Membership, RecordStore, Ex
     public CompletableFuture<Long> recordBoot(GroupId group, ReplicaId replica, long bootCounter) {
         return unlessClosed(() -> {
             CompletableFuture<Long> answer = new CompletableFuture<>();
-            store.claim(group, replica, cluster).whenComplete((claimed, refusal) -> {
+            store.claim(group, replica, cluster, false).whenComplete((claimed, refusal) -> {
                 if (refusal != null) {
                     answer.completeExceptionally(refusal);
                     return;
@@ -87,6 +88,16 @@ final class NodeStore implements ConfigurationStore, Membership, RecordStore, Ex
             });
             return answer;
         });
+    }
+
+    @Override
+    public CompletableFuture<?> admit(GroupId group, ReplicaId replica) {
+        return unlessClosed(() -> store.claim(group, replica, cluster, true));
+    }
+
+    @Override
+    public CompletableFuture<?> commit() {
+        return unlessClosed(store::commit);
     }
 
     @Override

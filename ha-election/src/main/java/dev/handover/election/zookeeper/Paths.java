@@ -14,6 +14,7 @@ import dev.handover.ReplicaId;
  * /handover/groups/GROUP/replicas/NODE/LOGID      the replica's boot counter; persistent
  * /handover/records/NAME                          a record; persistent
  * /handover/nodes/NODE                            the node's announcement; ephemeral
+ * /handover/beat                                  empty; written before each read on which a lease rests
  * </pre>
  */
 record Paths(String root) {
@@ -57,6 +58,10 @@ record Paths(String root) {
 
     String record(String name) {
         return records() + "/" + name;
+    }
+
+    String beat() {
+        return root + "/beat";
     }
 
     String nodes() {

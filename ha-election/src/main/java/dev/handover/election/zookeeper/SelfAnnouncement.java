@@ -50,6 +50,12 @@ final class SelfAnnouncement implements Watcher {
     private static final Logger LOG = Loggers.of(SelfAnnouncement.class);
 
     private static final int RETRY_MILLIS = 1000;
+    private static final int SURELY_FITTING_GROUPS = 2000;
+
+    /** Every node reads each publication. A node with many groups therefore pauses after one, and gathers changes. */
+    private static final int GROUPS_PER_MILLISECOND = 4;
+
+    private static final int FEW_GROUPS = 50;
 
     private final ZooKeeperSession session;
     private final String path;
@@ -58,7 +64,7 @@ final class SelfAnnouncement implements Watcher {
     private final Registration refreshing;
     private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
     private final List<Undecided> undecided = new ArrayList<>();
-    private Wanted wanted = new Wanted(new byte[0], Set.of());
+    private @Nullable Wanted wanted;
     /** The groups that no other process had announced under this name when this one did. */
     private Set<GroupId> decided = Set.of();
 
@@ -74,7 +80,28 @@ final class SelfAnnouncement implements Watcher {
     private boolean refusalToldOf;
 
     /** The wanted content of the znode, and the groups in it. */
-    private record Wanted(byte[] content, Set<GroupId> groups) {}
+    private static final class Wanted {
+        private final MemberZnode znode;
+        private byte @Nullable [] content;
+
+        Wanted(MemberZnode znode) {
+            this.znode = znode;
+            if (groups().size() > SURELY_FITTING_GROUPS) {
+                content(); // refuses one that is too large
+            }
+        }
+
+        /** Made only if it is published, because hundreds of groups may be joined one after another. */
+        synchronized byte[] content() {
+            byte[] made = content == null ? znode.encode() : content;
+            content = made;
+            return made;
+        }
+
+        Set<GroupId> groups() {
+            return znode.member().logs().keySet();
+        }
+    }
 
     /** A group that this process has joined, but is not allowed to use yet. */
     private record Undecided(GroupId group, CompletableFuture<Void> allowed) {}
@@ -121,9 +148,7 @@ final class SelfAnnouncement implements Watcher {
                 visible.completeExceptionally(closed);
                 return visible;
             }
-            wanted = new Wanted(
-                    new MemberZnode(instance, self).encode(),
-                    Set.copyOf(self.logs().keySet()));
+            wanted = new Wanted(new MemberZnode(instance, self));
             waiting.add(visible);
         }
         publish();
@@ -142,6 +167,7 @@ final class SelfAnnouncement implements Watcher {
                 allowed.completeExceptionally(inUse);
             } else if (closed != null
                     || decided.contains(group)
+                    || wanted == null
                     || !wanted.groups().contains(group)) {
                 allowed.complete(null);
             } else {
@@ -183,7 +209,7 @@ final class SelfAnnouncement implements Watcher {
     private void publish() {
         Publish publication;
         synchronized (this) {
-            if (closed != null || wanted.content().length == 0) {
+            if (closed != null || wanted == null) {
                 return;
             }
             if (publishing) {
@@ -203,10 +229,7 @@ final class SelfAnnouncement implements Watcher {
             return;
         }
         List<CompletableFuture<Void>> done = new ArrayList<>();
-        boolean again;
         synchronized (this) {
-            publishing = false;
-            again = dirty || publication.wanted != wanted || failure != null;
             if (failure == null && !publication.withheld) {
                 decided = publication.wanted.groups();
                 if (publication.wanted == wanted) {
@@ -224,8 +247,22 @@ final class SelfAnnouncement implements Watcher {
             }
         }
         done.forEach(future -> future.complete(null));
+        int groups = publication.wanted.groups().size();
+        if (failure == null && groups > FEW_GROUPS) {
+            session.later(groups / GROUPS_PER_MILLISECOND, () -> allowNext(publication, false));
+        } else {
+            allowNext(publication, failure != null);
+        }
+    }
+
+    private void allowNext(Publish last, boolean hasFailed) {
+        boolean again;
+        synchronized (this) {
+            publishing = false;
+            again = dirty || last.wanted != wanted || hasFailed;
+        }
         if (again) {
-            session.later(failure == null ? 0 : RETRY_MILLIS, this::publish);
+            session.later(hasFailed ? RETRY_MILLIS : 0, this::publish);
         }
     }
 

@@ -11,6 +11,7 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Membership;
 import dev.handover.coordination.Reachability;
 import dev.handover.coordination.RecordStore;
+import dev.handover.coordination.StoreRefusedException;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.logging.Loggers;
 import java.io.IOException;
@@ -63,6 +64,7 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
     private final Paths paths;
     private final String connectString;
     private final String cluster;
+    private final boolean isNamedByApplication;
     private final @Nullable ZooKeeperTls tls;
     private final @Nullable NamespaceClaim namespace;
     private final UUID instance = UUID.randomUUID();
@@ -75,6 +77,7 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
     private ZooKeeperConfigurationStore(Builder builder, String connectString, ZooKeeperAccess access) {
         this.connectString = connectString;
         cluster = builder.cluster;
+        isNamedByApplication = builder.isNamedByApplication;
         tls = builder.tls;
         namespace = builder.namespace != null && cluster.equals("handover")
                 ? new NamespaceClaim(builder.namespace, builder.namesCluster)
@@ -244,6 +247,10 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
         return answer;
     }
 
+    CompletableFuture<Boolean> commit() {
+        return session.submit(new Commit(session, paths.beat()));
+    }
+
     /** Returns the end of the work that follows a boot record, for tests. */
     CompletableFuture<Boolean> tidying() {
         return tidying;
@@ -347,12 +354,40 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
      * Claims the group for the cluster. Fails if another process runs under the name of the node and has joined the
      * group.
      */
-    CompletableFuture<Boolean> claim(GroupId group, ReplicaId replica, String cluster) {
+    CompletableFuture<Boolean> claim(GroupId group, ReplicaId replica, String cluster, boolean isElection) {
         CompletableFuture<Boolean> allowed =
                 namespace == null ? CompletableFuture.completedFuture(true) : namespace.make(records);
-        return allowed.thenCompose(own -> session.submit(new ClaimGroup(session, paths, group, replica, cluster)))
+        return allowed.thenCompose(own -> unlessInDefaultCluster(group))
+                .thenCompose(own -> session.submit(new ClaimGroup(session, paths, group, replica, cluster, isElection)))
                 .thenCompose(
                         claimed -> membership.undisputed(replica.node(), group).thenApply(alone -> claimed));
+    }
+
+    /** An application that gives up its disks must not elect a second leader for its jobs under a new path. */
+    private CompletableFuture<Boolean> unlessInDefaultCluster(GroupId group) {
+        if (!isNamedByApplication || cluster.equals("handover")) {
+            return CompletableFuture.completedFuture(true);
+        }
+        Paths usual = Paths.ofCluster(ConnectStrings.chroot(connectString), "handover");
+        return session.submit(new ListChildren(session, usual.group(group)))
+                .thenCompose(found -> found.isEmpty()
+                        ? CompletableFuture.completedFuture(true)
+                        : CompletableFuture.failedFuture(new StoreRefusedException(usual.root()
+                                + " in this ZooKeeper already has a group "
+                                + group + ", and this application would elect another leader below " + paths.root()
+                                + ". If the group is its own, set handover.cluster=handover. Otherwise set"
+                                + " handover.cluster="
+                                + cluster)));
+    }
+
+    /**
+     * Internal: returns the clusters in this ZooKeeper, each with the name that its nodes have for it. No release
+     * promises this method.
+     *
+     * @hidden
+     */
+    public CompletableFuture<SortedMap<String, String>> clusters() {
+        return theirs(new ClusterSearch(session, ConnectStrings.chroot(connectString)).find());
     }
 
     /**
@@ -382,6 +417,7 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
 
         private final String connectString;
         private boolean namesCluster;
+        private boolean isNamedByApplication;
         private String cluster = "handover";
         private Duration sessionTimeout = Duration.ofSeconds(10);
         private Duration operationTimeout = Duration.ofSeconds(5);
@@ -408,6 +444,17 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
             cluster = newCluster;
             namesCluster = true;
             return this;
+        }
+
+        /**
+         * Internal: sets the cluster to the application's name, which the user has not chosen for it. No release
+         * promises this method.
+         *
+         * @hidden
+         */
+        public Builder clusterOfApplication(String name) {
+            isNamedByApplication = true;
+            return cluster(name);
         }
 
         /**

@@ -87,13 +87,14 @@ class TopologiesTest {
     }
 
     static Stream<Arguments> guarantees() {
-        return allowed().stream().filter(Topology.Disposable.class::isInstance).flatMap(topology -> Stream.of(
-                        Writes.values())
-                .filter(writes -> writes != Writes.DISKS)
-                // Outside the long tier, each place has one kind of reads.
-                .filter(writes -> Boolean.getBoolean("handover.test.long")
-                        || writes.ordinal() == topology.reads().ordinal() + 1)
-                .map(writes -> Arguments.of(topology, writes)));
+        return allowed().stream()
+                .filter(one -> one instanceof Topology.Disposable && one.keepsState())
+                .flatMap(topology -> Stream.of(Writes.values())
+                        .filter(writes -> writes != Writes.DISKS)
+                        // Outside the long tier, each place has one kind of reads.
+                        .filter(writes -> Boolean.getBoolean("handover.test.long")
+                                || writes.ordinal() == topology.reads().ordinal() + 1)
+                        .map(writes -> Arguments.of(topology, writes)));
     }
 
     @ParameterizedTest
@@ -152,7 +153,9 @@ class TopologiesTest {
         Predicate<Topology> followerLeases = one -> one.reads() == Reads.FOLLOWER_LEASES;
         List<String> cells = List.of(
                 name,
-                disposable ? "disposable" : "with disks",
+                !disposable
+                        ? "with disks"
+                        : all.stream().allMatch(Topology::keepsState) ? "disposable" : "disposable, without data",
                 cell(all, one -> one.copies().spare() == Wish.ALWAYS),
                 cell(all, one -> one.copies().hasStandbys()),
                 cell(all, one -> one.reads() == Reads.LEADER_LEASE),

@@ -215,7 +215,7 @@ public final class HandoverAutoConfiguration {
         if (properties.archive().rehearse()) {
             return Rehearsal.lonelyNode(properties.requiredNodeId());
         }
-        HaNode.Builder builder = settings.usesDatabase() && properties.isDisposable()
+        HaNode.Builder builder = settings.isDisposable()
                 ? NodePropertyMapper.disposable(properties)
                 : HaNode.builder(properties.requiredNodeId()).dataDirectory(settings.nodeDirectory());
         builder.transport(transport);
@@ -226,6 +226,8 @@ public final class HandoverAutoConfiguration {
             builder.database(database.getObject().dataSource(), StoreSetting.cluster(properties, environment));
         } else {
             builder.configurationStore(store.getObject());
+            Optional.ofNullable(StoreSetting.applicationCluster(properties, environment))
+                    .ifPresent(builder::cluster);
         }
         NodePropertyMapper.apply(properties, builder);
         boolean isDefault = !ArchiveBeans.isAdjusted(properties.archive()) || settings.isTestWithoutDatabase();
@@ -245,7 +247,9 @@ public final class HandoverAutoConfiguration {
             ObjectProvider<ArchiveStore> stores,
             ObjectProvider<NodeDatabase> database,
             Environment environment) {
-        if (!properties.isDisposable() || ArchiveBeans.isNamed(properties.archive(), stores)) {
+        if (!properties.isDisposable()
+                || !properties.hasDatabase()
+                || ArchiveBeans.isNamed(properties.archive(), stores)) {
             return ArchiveBeans.settings(properties.archive(), stores);
         }
         String cluster = StoreSetting.cluster(properties, environment);

@@ -14,6 +14,7 @@ import dev.handover.spring.internal.lifecycle.RunningJobs;
 import dev.handover.spring.internal.properties.ConditionalOnSetting;
 import dev.handover.spring.internal.properties.HandoverProperties;
 import dev.handover.spring.internal.properties.PropertyNames;
+import dev.handover.spring.internal.properties.StoreSetting;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -23,12 +24,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 
 /** The beans that need ZooKeeper. {@code HandoverAutoConfiguration} imports them, so they have its conditions. */
 @Configuration(value = "handoverZooKeeperBeans", proxyBeanMethods = false)
@@ -71,15 +74,24 @@ final class ZooKeeperBeans {
             ObjectProvider<EmbeddedZooKeeper> embedded,
             ObjectProvider<LocalZooKeeper> local,
             ObjectProvider<CuratorFramework> clients,
-            ObjectProvider<ZooKeeperBundle> bundle) {
+            ObjectProvider<ZooKeeperBundle> bundle,
+            ListableBeanFactory beans,
+            Environment environment) {
         return () -> {
             ZooKeeperSource source =
                     new ZooKeeperSource(properties.zookeeper(), connectString(details, embedded, local), clients);
             ZooKeeperConfigurationStore.Builder builder = source.newStore();
             HandoverProperties.Zookeeper zookeeper = properties.zookeeper();
+            // An application that builds its own node has had the default cluster.
+            String ofApplication = beans.containsBean("handoverNode")
+                    ? StoreSetting.applicationCluster(properties, environment)
+                    : null;
+            Optional.ofNullable(ofApplication).ifPresent(builder::clusterOfApplication);
             Optional.ofNullable(properties.cluster()).ifPresent(builder::cluster);
             Optional.ofNullable(zookeeper.sessionTimeout()).ifPresent(builder::sessionTimeout);
-            builder.access(source.access("/" + Objects.requireNonNullElse(properties.cluster(), "handover")));
+            builder.access(source.access("/"
+                    + Objects.requireNonNullElse(
+                            properties.cluster(), Objects.requireNonNullElse(ofApplication, "handover"))));
             if (zookeeper.ssl().bundle() != null) {
                 builder.tls(bundle.getObject().tls());
             }

@@ -84,6 +84,11 @@ public final class EmbeddedSettings implements DisposableBean {
         return properties.hasDatabase() && !ofTest;
     }
 
+    /** Returns whether the node has a generated id. A test's context that is its own voter has none. */
+    public boolean isDisposable() {
+        return properties.isDisposable() && voters() == null;
+    }
+
     /** Returns whether this is a test's context whose node has no database, and so no archive there. */
     public boolean isTestWithoutDatabase() {
         return anyTest && !usesDatabase();
@@ -100,7 +105,7 @@ public final class EmbeddedSettings implements DisposableBean {
 
     /** Returns the host on which the transport listens; null for all interfaces. */
     public @Nullable String transportHost() {
-        return usesDatabase()
+        return usesDatabase() || isDisposable()
                 ? properties.transport().host()
                 : properties.address().host();
     }

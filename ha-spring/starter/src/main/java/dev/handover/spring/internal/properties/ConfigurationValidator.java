@@ -3,6 +3,7 @@ package dev.handover.spring.internal.properties;
 import dev.handover.NodeId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.StateMachine;
 import dev.handover.spring.ZooKeeperConnectionDetails;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -281,7 +282,7 @@ final class ConfigurationValidator {
         }
         String voters = Settings.text(environment, VoterSetting.KEY);
         boolean mayMeanSelf = votersRefused && voters != null && !voters.contains("="); // then nothing else is required
-        if (isOurs("handoverNode") && !mayMeanSelf) {
+        if (isOurs("handoverNode") && !mayMeanSelf && (votersRefused || !properties.isDisposable())) {
             require("handover.node-id", properties::requiredNodeId);
             if (!properties.archive().rehearse()) {
                 require("handover.data-directory", properties::requiredDataDirectory);
@@ -291,6 +292,15 @@ final class ConfigurationValidator {
                 require("handover.transport.port", properties.address()::port);
                 require("handover.transport.port", properties.address()::check);
             }
+        } else if (isOurs("handoverNode") && !votersRefused) {
+            checkNoState();
+        }
+    }
+
+    /** Refuses replicated data on disposable instances with ZooKeeper, which would otherwise fail after the start. */
+    private void checkNoState() {
+        for (String bean : beans.getBeanNamesForType(StateMachine.class, true, false)) {
+            add(StoreSetting.needsDisks("the state machine '" + bean + "'"));
         }
     }
 

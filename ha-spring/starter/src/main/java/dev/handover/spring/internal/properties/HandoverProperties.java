@@ -36,20 +36,20 @@ import org.springframework.util.unit.DataSize;
  * @param nodeId Name of this node. It must be unique in the cluster and stay the same after a restart. Required with a
  *     data directory, unless the application has its own HaNode. Default: generated for a disposable instance; 'local'
  *     with the voters 'self' or the embedded ZooKeeper.
- * @param dataDirectory Directory of the logs, which no other process may use at the same time. With the database as
- *     configuration store, an instance without one is disposable. Otherwise it is required, unless the application has
- *     its own HaNode. Default: 'handover-data/NODE' if all voters are on this host or ZooKeeper is embedded; otherwise
+ * @param dataDirectory Directory of the logs, which no other process may use at the same time. With the database
+ *     or ZooKeeper, an instance without one is disposable; on ZooKeeper, it has no replicated data. Voters require it.
+ *     Default: 'handover-data/NODE' if all voters are on this host or ZooKeeper is embedded; otherwise
  *     none.
  * @param temporaryDirectory Directory below which a disposable instance keeps its logs until it stops. Default:
  *     'java.io.tmpdir'.
- * @param storeLease How long disposable instances serve while the database does not answer. When all of them were
+ * @param storeLease How long jobs and disposable instances serve while the store does not answer. When all of them were
  *     killed, new ones wait for a little longer than that. Default: 30s.
  * @param writeThrough Whether disposable instances store each write in the database before they acknowledge it, even
  *     while several are in sync. Nothing is then lost if all are killed at once. Default: false.
  * @param writeThroughGroups Groups that write through even if the others do not, such as 'shared'. Default: none.
  * @param cluster Name of the cluster. All its nodes need the same name, and clusters that share a database or a
  *     ZooKeeper need different names. In ZooKeeper, it also names the cluster's znode. Default: spring.application.name
- *     with the database; otherwise 'default', with the znode 'handover'.
+ *     with the database and for disposable instances; otherwise 'default', with the znode 'handover'.
  * @param voters Nodes that act as the configuration store, so that no other service is needed. Use 'self' for
  *     development, or list three or five, such as 'a=10.0.0.1:7101,b=10.0.0.2:7101,c=10.0.0.3:7101'. Every node needs
  *     the same list, even if it is not a voter. See docs/operations/voters.md. Default: none.
@@ -89,7 +89,7 @@ import org.springframework.util.unit.DataSize;
  *     Default: 2s.
  * @param jobPatience How long the instance that runs a job may be silent before another one begins the job, and how
  *     long a stop waits for an interrupted job. The end of a process is noticed at once. With 0,
- *     handover.failure-timeout applies. Default: 10s without a data directory, otherwise 0.
+ *     handover.failure-timeout applies. Default: 10s, but 0 with a second site.
  * @param heartbeat Longest time between two messages of a leader, unless its group is idle. Default: a tenth of
  *     handover.failure-timeout.
  * @param readLeases How long the leader may answer linearizable reads without asking the other replicas. This relies on
@@ -238,8 +238,10 @@ public record HandoverProperties(
                             + " ZooKeeper's own.");
         }
         StoreSetting.checkOthers(store, voters, zookeeper, election);
+        boolean isNameless =
+                nodeId == null && dataDirectory == null && StoreSetting.isExternal(store, voters, zookeeper, election);
         StoreSetting.checkDisposable(
-                StoreSetting.isDisposable(store, dataDirectory), nodeId, storeLease, temporaryDirectory);
+                isNameless || StoreSetting.isDisposable(store, dataDirectory), nodeId, storeLease, temporaryDirectory);
         if (!StoreSetting.isDisposable(store, dataDirectory)) {
             StoreSetting.refuseWriteThrough(writeThrough, writeThroughGroups, archive.besideTable());
         }
@@ -317,7 +319,10 @@ public record HandoverProperties(
 
     /** Returns whether the node has a generated id and a temporary directory. */
     public boolean isDisposable() {
-        return StoreSetting.isDisposable(store, dataDirectory);
+        return StoreSetting.isDisposable(store, dataDirectory)
+                || nodeId == null
+                        && dataDirectory == null
+                        && StoreSetting.isExternal(store, voters, zookeeper, election);
     }
 
     /** Returns where this node listens. */

@@ -13,12 +13,15 @@ public record NodeAddress(HandoverProperties properties) {
     /** Returns where the node listens unless that is set: where the voters name it, or else on loopback. */
     private @Nullable InetSocketAddress usual() {
         InetSocketAddress ofVoter = inVoters();
-        return ofVoter == null && (properties.isDevelopment() || properties.hasDatabase())
+        return ofVoter == null && (properties.isDevelopment() || properties.hasDatabase() || properties.isDisposable())
                 ? InetSocketAddress.createUnresolved("127.0.0.1", 0)
                 : ofVoter;
     }
 
-    /** Returns the host on which the node listens, unless it uses a database and listens on all interfaces. */
+    /**
+     * Returns the host on which the node listens, unless it is disposable or uses a database, and listens on all
+     * interfaces.
+     */
     public String host() {
         InetSocketAddress usual = usual();
         HandoverProperties.Transport transport = properties.transport();

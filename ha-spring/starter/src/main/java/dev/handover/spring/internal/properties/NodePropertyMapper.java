@@ -32,9 +32,7 @@ public final class NodePropertyMapper {
     /** Returns the builder of a disposable node, with the settings that only such a node has. */
     public static HaNode.Builder disposable(HandoverProperties properties) {
         HaNode.Builder builder = HaNode.builder();
-        ifSet(
-                properties.storeLease(),
-                lease -> PropertyNames.checked("handover.store-lease", Map.of(), () -> builder.storeLease(lease)));
+
         ifSet(properties.temporaryDirectory(), path -> builder.temporaryDirectory(Path.of(path)));
         ifSet(properties.writeThrough(), all -> builder.writeThrough(all));
         ifSet(properties.writeThroughGroups(), names -> builder.writeThrough(groups(names)));
@@ -57,6 +55,7 @@ public final class NodePropertyMapper {
         ifSet(properties.drainTimeout(), builder::drainTimeout);
         ifSet(properties.failureTimeout(), builder::failureTimeout);
         ifSet(properties.jobPatience(), builder::jobPatience);
+        ifSet(properties.storeLease(), builder::storeLease);
         ifSet(properties.heartbeat(), builder::heartbeat);
         ifSet(properties.minInSync(), builder::minInSync);
         ifSet(properties.spare(), builder::spare);

@@ -80,9 +80,31 @@ public final class StoreSetting {
         return KEY + "=" + store.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns whether a node with these properties has a generated id and a temporary directory. */
+    /** Returns whether a node with these properties has a generated id and a temporary directory, in the database. */
     static boolean isDisposable(@Nullable Store store, @Nullable String dataDirectory) {
         return store == Store.DATABASE && dataDirectory == null;
+    }
+
+    /** Returns whether the store is a ZooKeeper outside the application, or a bean, and holds all elections. */
+    static boolean isExternal(
+            @Nullable Store store,
+            @Nullable List<String> voters,
+            HandoverProperties.Zookeeper zookeeper,
+            HandoverProperties.Election election) {
+        return (store == null || store == Store.ZOOKEEPER)
+                && voters == null
+                && !zookeeper.embedded()
+                && election.path() == null;
+    }
+
+    /**
+     * Returns the name of a disposable application's cluster in ZooKeeper; null if that is not the application's name.
+     */
+    public static @Nullable String applicationCluster(HandoverProperties properties, Environment environment) {
+        String text = Settings.text(environment, APPLICATION_NAME);
+        String name = text == null ? "" : text.strip();
+        boolean applies = properties.isDisposable() && !properties.hasDatabase() && properties.cluster() == null;
+        return applies && name.matches(HandoverProperties.CLUSTER_PATTERN) && !name.equals("zookeeper") ? name : null;
     }
 
     /** Refuses a name for a disposable node, and the settings of disposable nodes for any other. */
@@ -97,8 +119,12 @@ public final class StoreSetting {
                     "is '" + nodeId + "', but without handover.data-directory each start has a new, generated id",
                     "Leave it out. If this instance has a disk that outlives it, set handover.data-directory, too.");
         }
-        if (!disposable && (storeLease != null || temporaryDirectory != null)) {
-            throw onlyDisposable(storeLease != null ? "handover.store-lease" : "handover.temporary-directory");
+        if (!disposable && temporaryDirectory != null) {
+            throw new InvalidPropertyException(
+                    "handover.temporary-directory",
+                    "applies only to disposable instances, which have a database or ZooKeeper, and no"
+                            + " handover.data-directory",
+                    "Leave it out.");
         }
         PropertyValues.checkPositive("handover.store-lease", storeLease, "30s");
         if (temporaryDirectory != null) {
@@ -116,6 +142,16 @@ public final class StoreSetting {
         } else if (Boolean.TRUE.equals(besideTable)) {
             throw onlyDisposable("handover.archive.beside-table");
         }
+    }
+
+    /** Returns the refusal of replicated data on disposable instances with ZooKeeper. */
+    public static InvalidPropertyException needsDisks(String data) {
+        return new InvalidPropertyException(
+                "handover.data-directory",
+                "is not set, and " + data
+                        + " needs a place that outlives the instances. ZooKeeper keeps only elections and jobs",
+                "Give each instance handover.node-id, handover.data-directory, handover.transport.host and"
+                        + " handover.transport.port. Or set handover.store=database.");
     }
 
     private static InvalidPropertyException onlyDisposable(String property) {
