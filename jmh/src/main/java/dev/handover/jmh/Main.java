@@ -2,6 +2,7 @@ package dev.handover.jmh;
 
 import dev.handover.jmh.cluster.ClusterBenchmark;
 import dev.handover.jmh.cluster.FaultBenchmark;
+import dev.handover.jmh.elections.ElectionBenchmark;
 import dev.handover.jmh.groups.ManyGroups;
 import dev.handover.jmh.groups.ReadKinds;
 import dev.handover.jmh.shared.LargeMap;
@@ -14,8 +15,9 @@ import java.util.Arrays;
 /**
  * Entry point of the jar. {@code state} compares shared state with other systems, {@code web} compares stores of HTTP
  * sessions, {@code cluster} compares replicated logs, {@code groups} measures many groups on three nodes, {@code reads}
- * measures every kind of read, {@code snapshots} measures the cost of snapshots, {@code sites} measures two sites, and
- * {@code shared} measures a large shared map. All other arguments are passed to JMH.
+ * measures every kind of read, {@code snapshots} measures the cost of snapshots, {@code sites} measures two sites,
+ * {@code elections} compares elections, and {@code shared} measures a large shared map. All other arguments are passed
+ * to JMH.
  */
 public final class Main {
     private Main() {}
@@ -32,6 +34,8 @@ public final class Main {
             FaultBenchmark.main(Arrays.copyOfRange(arguments, 1, arguments.length));
         } else if (arguments.length > 0 && arguments[0].equals(SiteBenchmark.COMMAND)) {
             SiteBenchmark.main(Arrays.copyOfRange(arguments, 1, arguments.length));
+        } else if (arguments.length > 0 && arguments[0].equals(ElectionBenchmark.COMMAND)) {
+            ElectionBenchmark.main(Arrays.copyOfRange(arguments, 1, arguments.length));
         } else if (arguments.length > 0 && arguments[0].equals("groups")) {
             ManyGroups.main(Arrays.copyOfRange(arguments, 1, arguments.length));
         } else if (arguments.length > 0 && arguments[0].equals("reads")) {
