@@ -25,7 +25,7 @@ class OnZooKeeper {
                 .build();
     }
 
-    /** Decides where {@link Report} runs. Such an election needs no node, and so it does not follow the live colour. */
+    /** Decides where {@link Report} runs. The starter lets only the live colour lead each such bean. */
     @Bean
     LeaderElection reporting(CuratorFramework curator, @Value("${handover.node-id}") String name) throws IOException {
         return LeaderElection.builder(curator, "/orders/reporting")

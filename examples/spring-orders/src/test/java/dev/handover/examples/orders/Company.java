@@ -37,6 +37,8 @@ final class Company implements AutoCloseable {
     private final HttpClient http =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
 
+    private Balancer balancer;
+
     Company(Path directory, boolean onZooKeeper) throws IOException {
         this.onZooKeeper = onZooKeeper;
         this.directory = Files.createDirectories(directory.toAbsolutePath());
@@ -113,15 +115,22 @@ final class Company implements AutoCloseable {
         start(name, program);
     }
 
-    void startProxy() {
-        start(
-                "haproxy",
-                Program.of("haproxy", "-db", "-f", "haproxy.cfg")
-                        .env("FRONT_PORT", String.valueOf(port("front")))
-                        .env("PORT_A", String.valueOf(port("a")))
-                        .env("PORT_B", String.valueOf(port("b")))
-                        .env("PORT_C", String.valueOf(port("c")))
-                        .env("PORT_D", String.valueOf(port("d"))));
+    /** Starts HAProxy if it is installed, and otherwise a {@link Balancer}. */
+    void startProxy() throws IOException {
+        if (Program.bash("command -v haproxy").run().exitCode() == 0) {
+            start(
+                    "haproxy",
+                    Program.of("haproxy", "-db", "-f", "haproxy.cfg")
+                            .env("FRONT_PORT", String.valueOf(port("front")))
+                            .env("PORT_A", String.valueOf(port("a")))
+                            .env("PORT_B", String.valueOf(port("b")))
+                            .env("PORT_C", String.valueOf(port("c")))
+                            .env("PORT_D", String.valueOf(port("d"))));
+        } else {
+            System.out.println("HAProxy is not installed, so the tour follows the traffic check itself.");
+            balancer =
+                    new Balancer(port("front"), NAMES.stream().map(this::port).toList());
+        }
         Await.despiteExceptions(
                 "the proxy has found the instances",
                 LONG,
@@ -226,6 +235,9 @@ final class Company implements AutoCloseable {
 
     @Override
     public void close() {
+        if (balancer != null) {
+            balancer.close();
+        }
         processes.values().forEach(Child::close);
     }
 }

@@ -38,4 +38,14 @@ class SpringOrdersIT {
                         .succeed())
                 .contains("none lost, none doubled, all shipped");
     }
+
+    @Test
+    @Tag(Tier.LONG)
+    void shouldPassTheTourOfTheDemoWithoutHaproxy() {
+        assertThat(Program.bash("PATH=$(tr : '\\n' <<< \"$PATH\" | grep -v sbin | paste -sd :) ../../demo tour")
+                        .env("JAVA_HOME", System.getProperty("java.home"))
+                        .limit(Duration.ofMinutes(9))
+                        .succeed())
+                .contains("follows the traffic check itself", "none lost, none doubled, all shipped");
+    }
 }
