@@ -52,7 +52,7 @@ class ReleasePipelineTest {
     @Test
     void shouldReleaseGoBackAndKeepAStandIn(@TempDir Path data) throws Exception {
         Path source = Files.writeString(
-                directory.resolve("Orders.java"), block(GUIDE.resolveSibling("blue-green-setup.md"), "java"));
+                directory.resolve("BlueGreenShop.java"), block(GUIDE.resolveSibling("blue-green-setup.md"), "java"));
         assertThat(ToolProvider.getSystemJavaCompiler()
                         .run(null, null, null, "-proc:none", "-cp", CLASSES, source.toString()))
                 .isZero();
@@ -135,7 +135,7 @@ class ReleasePipelineTest {
                                         "-Djava.io.tmpdir=" + directory,
                                         "-cp",
                                         directory + File.pathSeparator + CLASSES,
-                                        "Orders")
+                                        "BlueGreenShop")
                                 .with(url, colour, version, String.valueOf(port), String.valueOf(operations))
                                 .start(),
                         port,

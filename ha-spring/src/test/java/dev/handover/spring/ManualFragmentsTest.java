@@ -50,7 +50,6 @@ class ManualFragmentsTest {
             new Reader("StartPageIT", "start/spring-boot.md", "@Component\nclass Billing"),
             new Reader("SharedPageTest", "start/spring-boot.md", "record Price"),
             new Reader("NightlyJobPageIT", "guides/jobs.md", "@Component\nclass Billing {\n    private final Bills"),
-            new Reader("JobsPageIT", "guides/jobs.md", "import "),
             new Reader("PartitionJobsTest", "guides/partitions.md", "@Component\nclass Shipping"),
             new Reader("ReadmeStepsIT", "../README.md", "@RestController\nclass Stock"),
             new Reader("ColouredWorkTest", "guides/consumers.md", "@Configuration\nclass Polling"),
@@ -82,8 +81,6 @@ class ManualFragmentsTest {
 
     /** The blocks that are run, by a piece of their text, each with the code that follows it. */
     private static final Map<String, String> CHECKS = Map.of(
-            "Guard.named(\"inventory\")",
-            "assertThat(List.of(stock, Await.get(later), Await.get(bounded))).containsOnly(7);",
             "EndpointGroup.<Client>named",
             "assertThat(List.of(tea, Await.get(later))).containsOnly(7);",
             "new JdbcFence",

@@ -49,6 +49,9 @@ class StateMachinesPageTest {
         arguments.addAll(List.of("-classpath", classPath, "-d", directory.toString()));
         Matcher code = CODE.matcher(ProjectFiles.page("guides/state-machines.md"));
         while (code.find()) {
+            if (code.group(1).contains("static void main")) {
+                continue; // a recipe, which RecipesIT runs
+            }
             Matcher type = TYPE.matcher(code.group(1));
             assertThat(type.find()).as("a class in " + code.group(1)).isTrue();
             arguments.add(Files.writeString(directory.resolve(type.group(1) + ".java"), code.group(1))
