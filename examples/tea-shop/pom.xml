@@ -23,6 +23,12 @@
       <artifactId>ha-netty</artifactId>
     </dependency>
     <dependency>
+      <!-- or the driver of your database -->
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <version>2.3.232</version>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>

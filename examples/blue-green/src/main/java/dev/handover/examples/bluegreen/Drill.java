@@ -1,11 +1,8 @@
 package dev.handover.examples.bluegreen;
 
-import dev.handover.NodeId;
 import dev.handover.examples.harness.FileTrees;
 import dev.handover.examples.harness.LocalHttp;
 import dev.handover.examples.harness.Ports;
-import dev.handover.netty.NettyTransport;
-import dev.handover.replication.HaNode;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -19,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.Collectors;
+import org.h2.tools.Server;
 
 /** Switches between two versions of the service under load, and prints what its clients noticed. */
 public final class Drill {
@@ -94,18 +91,12 @@ public final class Drill {
     boolean run() throws Exception {
         Path directory = Files.createTempDirectory("handover-blue-green-");
         System.setProperty("logback.configurationFile", "blue-green-logback.xml");
-        List<HaNode> witnesses = new ArrayList<>();
-        List<Integer> ports = Ports.choose(3);
-        String voters =
-                ports.stream().map(port -> "w" + port + "=127.0.0.1:" + port).collect(Collectors.joining(","));
-        try (Instances instances = new Instances(directory, voters, bakeMillis)) {
-            for (int port : ports) { // voters must outlive both versions
-                witnesses.add(HaNode.builder(NodeId.of("w" + port))
-                        .voters(voters)
-                        .transport(NettyTransport.listen("127.0.0.1", port))
-                        .dataDirectory(directory.resolve("w" + port))
-                        .start());
-            }
+        System.setProperty("h2.bindAddress", "127.0.0.1");
+        int port = Ports.next();
+        Server database = Server.createTcpServer("-tcpPort", String.valueOf(port), "-ifNotExists")
+                .start();
+        String url = "jdbc:h2:tcp://127.0.0.1:" + port + "/mem:orders" + port + ";DB_CLOSE_DELAY=-1";
+        try (Instances instances = new Instances(directory, url, bakeMillis)) {
             for (int i = 1; i <= perColour; i++) {
                 instances.start("b" + i, "blue", "1.0", 0);
             }
@@ -114,7 +105,7 @@ public final class Drill {
             }
             return drill(instances);
         } finally {
-            witnesses.forEach(HaNode::close);
+            database.stop();
             FileTrees.delete(directory);
         }
     }

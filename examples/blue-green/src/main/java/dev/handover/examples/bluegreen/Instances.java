@@ -15,27 +15,26 @@ final class Instances implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
     private final Path directory;
-    private final String voters;
+    private final String url;
     private final long bakeMillis;
     private final List<Started> started = new ArrayList<>();
 
     /** A running instance. */
     record Started(String id, int httpPort, RunningJvm process) {}
 
-    Instances(Path directory, String voters, long bakeMillis) {
+    Instances(Path directory, String url, long bakeMillis) {
         this.directory = directory;
-        this.voters = voters;
+        this.url = url;
         this.bakeMillis = bakeMillis;
     }
 
     /** Starts an instance and waits until it serves. */
     void start(String id, String colour, String version, int workMillis) throws IOException, InterruptedException {
         int httpPort = Ports.next();
-        Path data = directory.resolve(id);
         Path log = directory.resolve(id + ".log");
         RunningJvm process = Jvm.instance(id, OrderService.class)
                 .options(List.of("-Dlogback.configurationFile=blue-green-logback.xml"))
-                .arguments(List.of(id, colour, version, httpPort, Ports.next(), voters, data, workMillis, bakeMillis))
+                .arguments(List.of(colour, version, httpPort, url, directory, workMillis, bakeMillis))
                 .answers("ready"::equals)
                 .errorsTo(log)
                 .start();

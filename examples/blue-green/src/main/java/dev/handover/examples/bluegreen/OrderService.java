@@ -3,7 +3,6 @@ package dev.handover.examples.bluegreen;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.handover.GroupId;
-import dev.handover.NodeId;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.MemberAttributes;
 import dev.handover.event.HaEvent.SwitchStep;
@@ -35,6 +34,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.h2.jdbcx.JdbcDataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,41 +85,39 @@ final class OrderService implements AutoCloseable, BlueGreenHooks {
      * @param workMillis processing time of an order in milliseconds, to show what happens to a slower version
      */
     record Options(
-            String id,
             String colour,
             String version,
             int httpPort,
-            int peerPort,
-            String voters,
-            Path data,
+            String url,
+            Path directory,
             int workMillis,
             Duration bakeTime) {
         static Options parse(String[] words) {
-            if (words.length != 9) {
+            if (words.length != 7) {
                 throw new IllegalArgumentException(
-                        "usage: OrderService ID COLOUR VERSION HTTP-PORT PEER-PORT VOTERS DIRECTORY WORK-MS BAKE-MS, not "
+                        "usage: OrderService COLOUR VERSION HTTP-PORT JDBC-URL TEMPORARY-DIRECTORY WORK-MS BAKE-MS, not "
                                 + List.of(words));
             }
             return new Options(
                     words[0],
                     words[1],
-                    words[2],
-                    Integer.parseInt(words[3]),
-                    Integer.parseInt(words[4]),
-                    words[5],
-                    Path.of(words[6]),
-                    Integer.parseInt(words[7]),
-                    Duration.ofMillis(Long.parseLong(words[8])));
+                    Integer.parseInt(words[2]),
+                    words[3],
+                    Path.of(words[4]),
+                    Integer.parseInt(words[5]),
+                    Duration.ofMillis(Long.parseLong(words[6])));
         }
     }
 
     OrderService(Options options) throws Exception {
         this.options = options;
-        node = HaNode.builder(NodeId.of(options.id()))
-                .voters(options.voters())
+        JdbcDataSource database = new JdbcDataSource(); // or your application's DataSource
+        database.setURL(options.url());
+        node = HaNode.builder()
+                .database(database, "orders")
                 .failureTimeout(Duration.ofSeconds(5)) // the drill keeps the one machine busy, which is no failure
-                .transport(NettyTransport.listen("127.0.0.1", options.peerPort()))
-                .dataDirectory(options.data())
+                .transport(NettyTransport.listen("127.0.0.1", 0))
+                .temporaryDirectory(options.directory())
                 .attribute(MemberAttributes.COLOUR, options.colour())
                 .attribute(MemberAttributes.VERSION, options.version())
                 .attribute(HTTP, "127.0.0.1:" + options.httpPort())
@@ -173,7 +171,7 @@ final class OrderService implements AutoCloseable, BlueGreenHooks {
                 for (CompletableFuture<?> rehearsal : rehearse(address, -1, CONNECTIONS)) {
                     rehearsal.whenComplete((done, failure) -> {
                         if (failure != null) {
-                            LOG.info("{} is not warm for {}: {}", options.id(), address, failure.toString());
+                            LOG.info("{} is not warm for {}: {}", node.id().value(), address, failure.toString());
                         }
                     });
                 }
@@ -185,7 +183,7 @@ final class OrderService implements AutoCloseable, BlueGreenHooks {
     private CompletableFuture<?>[] rehearse(String address, int round, int count) {
         return IntStream.range(0, count)
                 .mapToObj(i -> client.sendAsync(
-                                order(address, OrderBook.REHEARSAL + options.id() + "-" + round + "-" + i),
+                                order(address, OrderBook.REHEARSAL + node.id().value() + "-" + round + "-" + i),
                                 HttpResponse.BodyHandlers.ofString())
                         .thenAccept(response -> {
                             if (response.statusCode() != 200) {
@@ -199,7 +197,7 @@ final class OrderService implements AutoCloseable, BlueGreenHooks {
     private HttpRequest order(String address, String id) {
         return HttpRequest.newBuilder(URI.create("http://" + address + "/orders/" + id))
                 .timeout(Duration.ofSeconds(PATIENCE_SECONDS))
-                .header(FORWARDED, options.id())
+                .header(FORWARDED, node.id().value())
                 .POST(HttpRequest.BodyPublishers.noBody())
                 .build();
     }

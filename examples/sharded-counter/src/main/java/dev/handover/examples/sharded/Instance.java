@@ -15,6 +15,8 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -24,6 +26,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.h2.jdbcx.JdbcDataSource;
 
 /**
  * One instance of the service. It answers for every key, whichever instance leads the key's partition:
@@ -39,24 +42,31 @@ import java.util.stream.IntStream;
 final class Instance {
     private static final int TIMEOUT_SECONDS = 10;
 
+    /** The attribute with the name by which the example prints an instance. Its id is generated. */
+    private static final String NAME = "name";
+
+    private final HaNode node;
     private final Partitions counters;
 
-    private Instance(Partitions counters) {
+    private Instance(HaNode node, Partitions counters) {
+        this.node = node;
         this.counters = counters;
     }
 
     /**
      * Runs an instance until its standard input ends. The parent process holds that input open. The arguments are name,
-     * voters, directory, number of partitions, and delay in milliseconds.
+     * JDBC URL, temporary directory, number of partitions, and delay in milliseconds.
      */
     public static void main(String[] arguments) throws Exception {
-        String name = arguments[0];
+        JdbcDataSource database = new JdbcDataSource(); // or your application's DataSource
+        database.setURL(arguments[1]);
         ExecutorService threads = Executors.newFixedThreadPool(32);
         HttpServer http = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 256);
-        try (HaNode node = HaNode.builder(NodeId.of(name))
-                        .voters(arguments[1]) // the same on all instances
-                        .transport(NettyTransport.listen())
-                        .dataDirectory(Path.of(arguments[2], name))
+        try (HaNode node = HaNode.builder()
+                        .database(database, "counters")
+                        .transport(NettyTransport.listen("127.0.0.1", 0)) // on several hosts: listen()
+                        .temporaryDirectory(Path.of(arguments[2]))
+                        .attribute(NAME, arguments[0])
                         .closeOnShutdown() // on SIGTERM, hands over first
                         .start();
                 Partitions counters = Partitions.builder(node, "counters", Integer.parseInt(arguments[3]))
@@ -65,7 +75,7 @@ final class Instance {
                         .start()) {
             counters.awaitInSync(Duration.ofMinutes(1)).get();
             http.setExecutor(threads);
-            http.createContext("/", new Instance(counters)::serve);
+            http.createContext("/", new Instance(node, counters)::serve);
             http.start();
             System.out.println(http.getAddress().getPort());
             System.out.flush();
@@ -142,11 +152,14 @@ final class Instance {
     }
 
     private String table() {
+        Map<NodeId, String> names = new HashMap<>();
+        node.members()
+                .forEach(member -> names.put(member.node(), member.attributes().get(NAME)));
         StringBuilder table = new StringBuilder();
         for (PartitionStatus partition : counters.table()) {
             table.append(partition.partition())
                     .append(' ')
-                    .append(partition.leader().map(NodeId::value).orElse("nobody"))
+                    .append(partition.leader().map(names::get).orElse("nobody"))
                     .append('\n');
         }
         return table.toString();

@@ -6,43 +6,40 @@ import dev.handover.examples.harness.Ports;
 import dev.handover.examples.harness.RunningJvm;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.stream.Collectors;
+import org.h2.tools.Server;
 
-/** The running instances, each in a separate process, and an HTTP client for them. */
+/** The running instances, each in a separate process, their database, and an HTTP client for them. */
 final class Instances implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
     private final List<RunningJvm> processes = new ArrayList<>();
     private final Map<String, Running> running = new ConcurrentSkipListMap<>();
     private final LocalHttp http = new LocalHttp(Duration.ofSeconds(15));
-    /** Ports of the voters. An instance that does not vote may have any port. */
-    private final Map<String, Integer> ports = new TreeMap<>();
-
+    private final Server database;
     private final Path directory;
     private final int partitions;
     private final long delayMillis;
 
     private record Running(RunningJvm process, int port) {}
 
-    Instances(List<String> voters, Path directory, int partitions, long delayMillis) {
-        for (String voter : voters) {
-            ports.put(voter, Ports.next());
-        }
+    Instances(Path directory, int partitions, long delayMillis) throws SQLException {
+        System.setProperty("h2.bindAddress", "127.0.0.1");
+        database = Server.createTcpServer("-tcpPort", String.valueOf(Ports.next()), "-ifNotExists")
+                .start();
         this.directory = directory;
         this.partitions = partitions;
         this.delayMillis = delayMillis;
     }
 
-    private String voters() {
-        return ports.entrySet().stream()
-                .map(voter -> voter.getKey() + "=127.0.0.1:" + voter.getValue())
-                .collect(Collectors.joining(","));
+    private String url() {
+        return "jdbc:h2:tcp://127.0.0.1:" + database.getPort() + "/mem:counters" + database.getPort()
+                + ";DB_CLOSE_DELAY=-1";
     }
 
     /** Starts instances, and returns when all of them serve. */
@@ -51,7 +48,7 @@ final class Instances implements AutoCloseable {
         for (String name : names) {
             processes.add(Jvm.instance(name, Instance.class)
                     .options(List.of("-Dlogback.configurationFile=sharded-counter-logback.xml"))
-                    .arguments(List.of(name, voters(), directory, partitions, delayMillis))
+                    .arguments(List.of(name, url(), directory, partitions, delayMillis))
                     .answers(line -> line.matches("\\d+")) // its HTTP port
                     .start());
         }
@@ -85,5 +82,6 @@ final class Instances implements AutoCloseable {
     @Override
     public void close() {
         processes.forEach(RunningJvm::close);
+        database.stop();
     }
 }

@@ -47,7 +47,7 @@ public final class ShardedCounter {
 
     boolean run() throws Exception {
         Path directory = Files.createTempDirectory("sharded-counter");
-        try (Instances instances = new Instances(List.of("a", "b", "c"), directory, partitions, delayMillis)) {
+        try (Instances instances = new Instances(directory, partitions, delayMillis)) {
             return run(instances);
         } finally {
             FileTrees.delete(directory);

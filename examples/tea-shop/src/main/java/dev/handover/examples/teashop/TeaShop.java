@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
+import org.h2.jdbcx.JdbcDataSource;
 
 /** One instance of the shop: its node and its HTTP server. */
 public final class TeaShop {
@@ -35,15 +36,12 @@ public final class TeaShop {
 
     /** Starts an instance; see the README. */
     public static void main(String[] args) throws Exception {
-        if (args.length != 3) {
-            System.err.println("usage: java -jar tea-shop.jar NAME HTTP_PORT VOTERS");
+        if (args.length != 2 && args.length != 3) {
+            System.err.println(
+                    "usage: java -jar tea-shop.jar JDBC_URL HTTP_PORT\n   or: java -jar tea-shop.jar NAME HTTP_PORT VOTERS");
             System.exit(2);
         }
-        HaNode node = HaNode.builder(NodeId.of(args[0]))
-                .voters(args[2])
-                .transport(NettyTransport.listen())
-                .dataDirectory(Path.of("data", args[0]))
-                .start();
+        HaNode node = args.length == 2 ? onDatabase(args[0]) : withVoters(args[0], args[2]);
         OrderBook book = new OrderBook();
         book.outbox().deliver(TeaShop::mail);
         ReplicatedLog orders = node.join(GroupId.of("orders"), book);
@@ -61,6 +59,24 @@ public final class TeaShop {
             server.stop(1);
             node.close();
         }));
+    }
+
+    private static HaNode onDatabase(String url) {
+        JdbcDataSource database = new JdbcDataSource(); // or your application's DataSource
+        database.setURL(url);
+        return HaNode.builder()
+                .database(database, "tea-shop")
+                .transport(NettyTransport.listen("127.0.0.1", 0)) // on several hosts: listen()
+                .start();
+    }
+
+    /** Without a database, each instance needs a name and a disk. */
+    private static HaNode withVoters(String name, String voters) {
+        return HaNode.builder(NodeId.of(name))
+                .voters(voters)
+                .transport(NettyTransport.listen())
+                .dataDirectory(Path.of("data", name))
+                .start();
     }
 
     /** Stands for a mail service. The file is named after the id, so a message that comes again is no second mail. */

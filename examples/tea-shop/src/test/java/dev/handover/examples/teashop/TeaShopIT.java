@@ -14,8 +14,9 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the commands of the README, with other ports and the jar that this build has made. */
 @Tag(Tier.EXTENDED)
@@ -26,9 +27,13 @@ class TeaShopIT {
     @TempDir
     Path directory;
 
-    @Test
-    void shouldDoWhatTheReadmeSays() throws Exception {
-        List<String> printed = run(script());
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldDoWhatTheReadmeSays(boolean withVoters) throws Exception {
+        String voters = "a=127.0.0.1:%d,b=127.0.0.1:%d,c=127.0.0.1:%d"
+                .formatted(FreePort.next(), FreePort.next(), FreePort.next());
+        List<String> printed =
+                run(withVoters ? script().replaceAll("\\$url (\\d+) > (.)", "$2 $1 " + voters + " > $2") : script());
 
         // On a busy machine a request may time out and be repeated, which skips a number.
         assertThat(printed).hasSize(26);
