@@ -6,6 +6,8 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Tier;
+import dev.handover.leadership.Leadership;
+import dev.handover.replication.HaNode;
 import dev.handover.replication.Simulated;
 import dev.handover.replication.SimulatedTests;
 import dev.handover.replication.storage.StoppedVoter;
@@ -98,6 +100,29 @@ class RecoverTest extends RecoveryContract {
             hosts.count(2);
             assertThat(hosts.data("c").resolve("g/left-1/why.txt")).content().contains("may exist only here");
         }
+    }
+
+    @Test
+    void shouldLeaveElectionsAloneBecauseTheyNeedNoCopy() throws Exception {
+        try (AdminCluster hosts = started(Kind.DATABASE, false)) {
+            long before = awaitToken(hosts.node("b"));
+            hosts.stop("a");
+            hosts.count(2);
+            hosts.stop();
+
+            Ran ran = type("yes\n", command("recover"), "--lost", "b,c");
+
+            assertDone(List.of(ran));
+            assertThat(ran.err()).doesNotContain("billing");
+            hosts.start("a");
+            assertThat(awaitToken(hosts.node("a"))).isGreaterThan(before);
+        }
+    }
+
+    private static long awaitToken(HaNode node) {
+        var billing = node.leadership("billing");
+        return ((Leadership.Leading) Await.value("it leads", billing::current, Leadership.Leading.class::isInstance))
+                .epoch();
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.handover.continuity.Profile;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.io.IoErrors;
 import dev.handover.replication.internal.recover.GroupPlan.Action;
+import dev.handover.replication.protocol.internal.state.ElectionIds;
 import dev.handover.replication.recovery.FirstEpoch;
 import dev.handover.replication.recovery.GroupRenewal;
 import dev.handover.replication.recovery.MovedGroup;
@@ -122,7 +123,13 @@ final class Planner {
     private boolean isLeftAlone(StoredGroup group) {
         return group.isDisposable()
                 || group.isForgotten()
-                || group.configuration() == null && copiesOf(group).isEmpty();
+                || copiesOf(group).isEmpty() && (group.configuration() == null || needsNoCopy(group));
+    }
+
+    /** E3: any replica continues such an election. New voters have only the groups that get a plan. */
+    private boolean needsNoCopy(StoredGroup group) {
+        Configuration now = group.configuration();
+        return now != null && ElectionIds.isLeased(now) && !(store instanceof MemoryStore);
     }
 
     /** Takes the archive and the second site from what the nodes have published, unless the operator names them. */

@@ -6,6 +6,7 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VersionedConfiguration;
+import dev.handover.replication.protocol.internal.state.ElectionIds;
 import dev.handover.replication.recovery.CommittedPosition;
 import dev.handover.replication.recovery.GroupRemoval;
 import dev.handover.replication.recovery.MovedGroup;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,8 +61,9 @@ record StoredGroup(
     SortedSet<NodeId> nodes() {
         SortedSet<NodeId> nodes = new TreeSet<>();
         if (configuration != null && !isDisposable && !MovedGroup.isMark(configuration)) {
-            boots.keySet().forEach(replica -> nodes.add(replica.node()));
-            configuration.inSync().forEach(replica -> nodes.add(replica.node()));
+            Stream.concat(boots.keySet().stream(), configuration.inSync().stream())
+                    .filter(replica -> !ElectionIds.isInMemory(replica))
+                    .forEach(replica -> nodes.add(replica.node()));
             nodes.removeAll(configuration.removed());
             nodes.remove(NodeId.OTHER_SITE);
         }
