@@ -1,6 +1,7 @@
 package dev.handover.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -45,10 +46,8 @@ class NodeMutationTest {
     }
 
     @Test
-    void shouldFitTheCode() throws IOException {
-        for (NodeMutation mutation : all()) {
-            assertThat(mutation.apply()).isNotEmpty();
-        }
+    void shouldFitTheCode() {
+ assertAll(all().stream().map(mutation -> () -> assertThat(mutation.apply()).isNotEmpty()));
     }
 
     @Test

@@ -46,7 +46,7 @@ final class OperatorMutations {
                     "Math.max(ticks, known + (missing == Missing.NOTHING ? 1 : MARGIN))",
                     "known + (missing == Missing.NOTHING ? 1 : MARGIN)"),
             NodeMutation.of(
-                    "forgotten-group-begins-at-1", ForgottenGroups.class, "StartCheck", "firstEpoch = epoch;", ""),
+                    "forgotten-group-begins-at-1", ForgottenGroups.class, "StartCheck", ": epoch;", ": firstEpoch;"),
             NodeMutation.of(
                     "stranger-gets-in",
                     Stranger.class,

@@ -174,7 +174,7 @@ class RecipesIT {
         next("a: price 4.50");
 
         signal("STOP", "H2");
-        next("a: list price, because .*open.*");
+        next("a: list price, because .*breaker is OPEN.*");
         signal("CONT", "H2");
 
         next("a: price 4.50");
