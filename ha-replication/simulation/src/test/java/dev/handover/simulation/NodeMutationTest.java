@@ -47,7 +47,8 @@ class NodeMutationTest {
 
     @Test
     void shouldFitTheCode() {
- assertAll(all().stream().map(mutation -> () -> assertThat(mutation.apply()).isNotEmpty()));
+        assertAll(all().stream()
+                .map(mutation -> () -> assertThat(mutation.apply()).isNotEmpty()));
     }
 
     @Test

@@ -16,7 +16,7 @@ import java.util.zip.ZipFile;
 
 /** Processes of {@link JobApplication} on one PostgreSQL, with the libraries of a release or with those of today. */
 final class MixedFleet implements AutoCloseable {
-    private static final String TODAY = System.getProperty("java.class.path");
+    static final String TODAY = System.getProperty("java.class.path");
 
     private final Path released;
     private final Path directory;
@@ -29,7 +29,8 @@ final class MixedFleet implements AutoCloseable {
         server = new PostgresServer(serverDirectory);
     }
 
-    Child startReleased(String... settings) throws IOException {
+    /** Returns the class path of the tests, with the libraries of a release in place of those of today. */
+    static String classPath(Path released) throws IOException {
         List<String> classPath = new ArrayList<>();
         classPath.add(released.toString());
         for (String entry : TODAY.split(File.pathSeparator)) {
@@ -37,7 +38,11 @@ final class MixedFleet implements AutoCloseable {
                 classPath.add(entry);
             }
         }
-        Child instance = start(String.join(File.pathSeparator, classPath), settings);
+        return String.join(File.pathSeparator, classPath);
+    }
+
+    Child startReleased(String... settings) throws IOException {
+        Child instance = start(classPath(released), settings);
         assertThat(ask(instance, "library")).contains(released.getFileName().toString());
         return instance;
     }
