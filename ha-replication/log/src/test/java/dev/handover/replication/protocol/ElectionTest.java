@@ -14,6 +14,7 @@ import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.replication.protocol.internal.state.ElectionIds;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -78,7 +79,8 @@ class ElectionTest {
 
     @Test
     void shouldRecordItOnceTheSuccessorOfSuchALeaderServes() {
-        CoreBench bench = replica(B, configuration(1, A, A, B));
+        int level = 2; // so that there is no other reason for a proposal
+        CoreBench bench = replica(B, new Configuration(LINEAGE, 1, A, List.of(A, B), 1, level, new UUID(9, 1), "test"));
         bench.step(new Event.PeerRefused(A.node()));
         bench.grantCas();
         bench.step(new Event.StoreConfirmed(LINEAGE, 0, 30_000 * MILLIS, 0, Long.MAX_VALUE, 0));
@@ -87,7 +89,7 @@ class ElectionTest {
 
         Configuration next = bench.last(Effect.CompareAndSet.class).next();
         assertThat(next).matches(ElectionIds::isLeased);
-        assertThat(next.epoch()).isEqualTo(3);
+        assertThat(next.reason()).isEqualTo("the leader has a store lease");
     }
 
     @Test

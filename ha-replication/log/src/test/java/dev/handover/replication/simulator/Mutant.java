@@ -84,6 +84,8 @@ public final class Mutant {
             return "simulator.InSyncStressTest";
         } else if (mutation.equals("r23-waits-on")) { // in a world, the silent preferred one soon counts as lost
             return "protocol.PreferenceTest";
+        } else if (mutation.matches("e[23]-.*")) {
+            return "protocol.ElectionTest";
         } else if (mutation.startsWith("r25")) {
             return "protocol.LongPauseTest";
         } else if (mutation.startsWith("r15-disk")) {
