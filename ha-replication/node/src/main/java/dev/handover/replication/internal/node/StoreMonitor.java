@@ -96,7 +96,10 @@ public final class StoreMonitor {
     void start() {
         connectionWatch = node.configurationStore().watchReachability(this::connectionChanged);
         if (node.configurationStore() instanceof PolledRegisters.Holder database) {
-            rollbackWatch = database.registers().watchRollbacks(cause -> reconnected = true);
+            rollbackWatch = database.registers().watchRollbacks(cause -> {
+                reconnected = true;
+                node.shutdown().jobs().storeRestored(node.environment().now());
+            });
         }
         looks = node.environment().timers().every(CHECK_NANOS, TimeUnit.NANOSECONDS, this::checkStoreGuarded);
     }
@@ -120,6 +123,7 @@ public final class StoreMonitor {
     void rolledBack(GroupId group, boolean back) {
         if (back) {
             rolledBack.add(group);
+            node.shutdown().jobs().storeRestored(node.environment().now());
         } else {
             rolledBack.remove(group);
         }

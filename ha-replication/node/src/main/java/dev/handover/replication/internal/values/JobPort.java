@@ -2,6 +2,7 @@ package dev.handover.replication.internal.values;
 
 import dev.handover.GroupId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -32,6 +33,7 @@ public final class JobPort {
     private final String version;
     private final BiConsumer<GroupId, Boolean> avoidance;
     private volatile @Nullable Attachment attached;
+    private volatile @Nullable Instant storeRestored;
     private volatile boolean closed;
 
     public JobPort(
@@ -66,6 +68,16 @@ public final class JobPort {
     /** Lowers this node's rank in a group, or restores it. May block. */
     public void avoid(GroupId group, boolean avoids) {
         avoidance.accept(group, avoids);
+    }
+
+    /** Notes that the store has lost changes, so that a job may have run without a trace in its record. */
+    public void storeRestored(Instant now) {
+        storeRestored = now;
+    }
+
+    /** Returns when that was last noticed; null if it never was. */
+    public @Nullable Instant storeRestored() {
+        return storeRestored;
     }
 
     public boolean isClosed() {
