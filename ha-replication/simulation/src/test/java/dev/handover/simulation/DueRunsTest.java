@@ -61,15 +61,29 @@ class DueRunsTest extends JobScenario {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldReportATickThatALeaderWithoutRecordsMayHaveRun(boolean hasRecord) {
+    @CsvSource({"0, 60", "-60, 0"})
+    void shouldRunATickThatOnlyTheNewInstancesClockHasPassed(int oldAhead, int newAhead) {
+        at(100);
+        cluster.lead(cluster.start(true, ofSeconds(oldAhead)));
+        at(3570 - oldAhead);
+        cluster.start(true, ofSeconds(newAhead));
+        at(3590 - oldAhead);
+        cluster.stop(cluster.leader());
+        at(3700);
+
+        assertThat(bill.ticks).extracting(Tick::due).containsExactly(time(3600));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 3610", "false, 4000", "true, 3610", "true, 4000"})
+    void shouldReportATickThatALeaderWithoutRecordsMayHaveRun(boolean hasRecord, int elected) {
         var standby = start();
         cluster.lead(hasRecord ? standby : null);
         at(10);
         cluster.lead(cluster.start(false, ZERO)); // stores nothing here, like the other site
         at(3000);
         cluster.lead(null); // a broken link looks the same
-        at(4000);
+        at(elected);
         cluster.lead(standby);
         at(7300);
 

@@ -258,6 +258,9 @@ final class JobCluster implements AutoCloseable {
         /** Whether all threads of its scheduler are occupied for good. */
         boolean isStuck;
 
+        @Nullable
+        Instant storeRestored;
+
         private final String ownVersion = version;
         private final Map<Method, JobEngine.Scheduled> schedules = new LinkedHashMap<>();
         private final Candidacy candidacy;
@@ -329,6 +332,11 @@ final class JobCluster implements AutoCloseable {
         @Override
         public Set<String> members() {
             return members.stream().map(member -> member.name).collect(Collectors.toSet());
+        }
+
+        @Override
+        public @Nullable Instant storeRestored() {
+            return storeRestored;
         }
 
         @Override

@@ -1,10 +1,13 @@
 package dev.handover.simulation;
 
+import static java.time.Duration.ZERO;
 import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
+import dev.handover.jobs.internal.RunResult;
+import dev.handover.jobs.internal.RunResult.Outcome;
 import java.util.Comparator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +30,7 @@ class RestoredRunsTest extends JobScenario {
                 .max(Comparator.comparingInt(VersionedRecord::version))
                 .orElse(backup);
         store.compareAndSet(RECORD, stored().version(), repaired.content()).join();
+        cluster.members.forEach(member -> member.storeRestored = cluster.now());
     }
 
     @ParameterizedTest
@@ -44,6 +48,60 @@ class RestoredRunsTest extends JobScenario {
         at(10900);
 
         assertThat(bill.runs).containsExactly("i1 3600", "i1 7201", "i2 10800");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10})
+    void shouldReportARunWhoseClaimNoSurvivorHasSeen(int minutes) {
+        var follower = startTwo();
+        at(7000);
+        VersionedRecord backup = stored();
+        at(7202);
+        cluster.storeAnswers = false;
+        cluster.kill(cluster.leader(), ofMinutes(minutes));
+        follower.seen.remove(RECORD); // its next poll would have brought the claim
+        restore(backup);
+        cluster.storeAnswers = true;
+        at(10900);
+
+        assertThat(bill.runs).containsExactly("i1 3600", "i1 7200", "i2 10800");
+        assertThat(follower.status(bill).runs())
+                .extracting(RunResult::outcome)
+                .containsExactly(Outcome.SUCCEEDED, Outcome.MISSED, Outcome.SUCCEEDED);
+    }
+
+    @Test
+    void shouldKeepATickOfAFailoverAfterAnEarlierRestore() {
+        startTwo();
+        at(7000);
+        restore(stored());
+        at(7190);
+        cluster.leader().isStuck = true;
+        at(7210);
+        cluster.kill(cluster.leader(), ZERO);
+        at(7300);
+
+        assertThat(bill.runs).containsExactly("i1 3600", "i2 7210");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {7210, 9000})
+    void shouldRepeatNoRunWhenTheFirstLeaderAfterARestoreWritesNothing(int second) {
+        cluster.lead(start());
+        at(7000);
+        VersionedRecord backup = stored();
+        at(second);
+        cluster.stop(cluster.leader());
+        restore(backup);
+        var first = start();
+        first.isStuck = true;
+        start();
+        cluster.lead(first);
+        at(second + 1);
+        cluster.kill(first, ZERO);
+        at(10900);
+
+        assertThat(bill.runs).containsExactly("i1 3600", "i1 7200", "i3 10800");
     }
 
     @Test

@@ -9,12 +9,10 @@ import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
@@ -37,8 +35,6 @@ final class CatalogStore {
     private int version;
     /** When each instance was last known to be in the catalog. */
     private final Map<String, Long> listedNanos = new HashMap<>();
-    /** The jobs that those instances were seen to schedule. */
-    private final Map<String, Set<String>> scheduled = new HashMap<>();
 
     CatalogStore(RecordStore records, Environment environment) {
         this.records = records;
@@ -72,11 +68,6 @@ final class CatalogStore {
         return listedNanos.containsKey(instance);
     }
 
-    /** Returns whether that instance schedules this job, or has recently done so. */
-    synchronized boolean hasScheduled(String instance, String id) {
-        return scheduled.getOrDefault(instance, Set.of()).contains(id);
-    }
-
     /** @param isLatest true for the watch, which also reports the lower version of a restored store */
     private void take(JobCatalog catalog, int itsVersion, boolean isLatest) {
         synchronized (this) {
@@ -89,12 +80,6 @@ final class CatalogStore {
                     .flatMap(one -> one.entries().values().stream())
                     .flatMap(entry -> entry.holders().keySet().stream())
                     .forEach(instance -> listedNanos.put(instance, now));
-            scheduled.keySet().retainAll(listedNanos.keySet());
-            catalog.entries().forEach((id, entry) -> entry.holders().forEach((instance, schedules) -> {
-                if (schedules) {
-                    scheduled.computeIfAbsent(instance, key -> new HashSet<>()).add(id);
-                }
-            }));
             known = catalog;
             version = itsVersion;
         }

@@ -4,8 +4,6 @@ import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,15 +15,7 @@ import org.slf4j.Logger;
 final class FollowedSchedule {
     private static final Logger LOG = Loggers.of(FollowedSchedule.class);
     /** A job that has no leader for longer is not in a failover or a switch. */
-    static final Duration LONGEST_VACANCY = Duration.ofMinutes(2);
-
-    /**
-     * What an instance knows of the time before its term.
-     *
-     * @param uptime for how long it has had the schedule
-     * @param downUntil up to when no instance is known that could have run the job; null if there was one
-     */
-    record Presence(Duration uptime, @Nullable Instant downUntil) {}
+    private static final Duration LONGEST_VACANCY = Duration.ofMinutes(2);
 
     private final Job job;
     private final Schedule schedule;
@@ -109,16 +99,10 @@ final class FollowedSchedule {
         }
     }
 
-    Presence presence(Duration uptime) {
-        boolean isFirst = idleUntil == null && job.leadership().predecessor() == null;
-        return new Presence(
-                uptime,
-                isFirst
-                        ? environment
-                                .now()
-                                .minus(Collections.max(
-                                        List.of(uptime, job.leadership().age())))
-                        : idleUntil);
+    /** Returns up to when only a colour that is not live had the job; null if a leader has had it since. */
+    @Nullable
+    Instant idleUntil() {
+        return idleUntil;
     }
 
     /** Returns whether there is no leader, or one that lacks the job. */

@@ -1,6 +1,7 @@
 package dev.handover.jobs.internal;
 
 import dev.handover.internal.Environment;
+import java.time.Instant;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,9 +67,10 @@ final class JobControls {
         return listing != null && listing.store().wasListed(instance);
     }
 
-    /** Returns whether that instance is known to have had this job, even if it has just left. */
-    boolean wasScheduledBy(String instance) {
-        return listing != null && listing.store().hasScheduled(instance, id);
+    /** Returns when this instance last noticed that the store has lost changes; null if it never has. */
+    @Nullable
+    Instant storeRestored() {
+        return listing == null ? null : listing.fleet().storeRestored();
     }
 
     /** Notes that this instance's settings apply from now on. */

@@ -1,6 +1,7 @@
 package dev.handover.jobs.internal;
 
 import dev.handover.leadership.LeadershipSource;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +16,10 @@ public interface JobFleet {
 
     /** Returns the instances that run, as last read; empty before that. */
     Set<String> members();
+
+    /** Returns when this instance last noticed that the store has lost changes; null if it never has. */
+    @Nullable
+    Instant storeRestored();
 
     /** Returns whether any of them has joined the group. */
     boolean hasMembers(String group);

@@ -60,6 +60,10 @@ final class JobListing {
         return store;
     }
 
+    JobFleet fleet() {
+        return fleet;
+    }
+
     /** @param leads whether this instance runs the job, so that its settings are the ones to show */
     synchronized void put(CatalogEntry.Description job, BooleanSupplier leads) {
         leading.put(job.id(), leads);

@@ -3,7 +3,10 @@ package dev.handover.jobs.internal;
 import dev.handover.Registration;
 import dev.handover.internal.Environment;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks a schedule on the threads of a scheduler. At most one check waits there. A job that waits for a leader or
@@ -16,12 +19,16 @@ public final class JobTimer implements Registration {
         Registration after(long nanos, Runnable task);
     }
 
+    private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
     private final Runnable check;
+    private final @Nullable Runnable whenLate;
     private final LongSupplier nanosToNextCheck;
     private final Environment environment;
     private final Alarms alarms;
     // Guarded by this:
     private Registration alarm = () -> {};
+    private CompletableFuture<Boolean> late = new CompletableFuture<>();
     private long generation;
     private long wakeUps;
     private boolean isImminent;
@@ -29,8 +36,10 @@ public final class JobTimer implements Registration {
     /** When the check that waits should begin; 0 if none waits. */
     private long dueNanos;
 
-    JobTimer(Runnable check, LongSupplier nanosToNextCheck, Alarms alarms, Environment environment) {
+    /** @param whenLate called on the environment's timer if a check gets no thread; it must not block */
+    JobTimer(Runnable check, @Nullable Runnable whenLate, LongSupplier nanosToNextCheck, Alarms alarms, Environment environment) {
         this.check = check;
+        this.whenLate = whenLate;
         this.nanosToNextCheck = nanosToNextCheck;
         this.alarms = alarms;
         this.environment = environment;
@@ -54,6 +63,13 @@ public final class JobTimer implements Registration {
             dueNanos = environment.nanoTime() + Math.max(0, nanos);
             alarm = alarms.after(Math.max(0, nanos), () -> check(own));
         }
+        if (whenLate != null && !closed) {
+            late.cancel(false);
+            late = new CompletableFuture<>();
+            late.thenRunAsync(whenLate, environment.timers());
+            long delay = Math.max(0, dueNanos - environment.nanoTime()) + LATE_NANOS;
+            environment.timers().completeOnTimeout(late, true, delay, TimeUnit.NANOSECONDS);
+        }
     }
 
     private void check(long own) {
@@ -63,6 +79,7 @@ public final class JobTimer implements Registration {
                 return;
             }
             alarm = () -> {};
+            late.cancel(false);
             isImminent = false;
             dueNanos = 0;
             seen = wakeUps;
@@ -81,6 +98,7 @@ public final class JobTimer implements Registration {
     @Override
     public synchronized void close() {
         closed = true;
+        late.cancel(false);
         alarm.close();
     }
 }

@@ -17,6 +17,7 @@ import dev.handover.replication.internal.NodeEnvironments;
 import dev.handover.replication.internal.settings.LeaderRanks;
 import dev.handover.replication.internal.state.NoStateMachine;
 import dev.handover.replication.internal.values.JobPort;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -61,6 +62,11 @@ final class NodeFleet implements JobFleet {
     @Override
     public Set<String> members() {
         return names(node.members());
+    }
+
+    @Override
+    public @Nullable Instant storeRestored() {
+        return port.storeRestored();
     }
 
     @Override

@@ -71,6 +71,7 @@ final class RecordWriter {
         }
         if (record.state() != ScheduleRecord.State.UNRECORDED) {
             return !record.progress().equals(last.progress())
+                    || !Objects.equals(record.waiting(), last.waiting())
                     || !record.history().equals(last.history())
                     || (record.next() == null) != (last.next() == null);
         }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param owner the {@link RecordName#own} of its job; empty if a released version has written it
  * @param next when the next run is due by the leader's clock; null if that is not stored
+ * @param waiting the latest cron tick that was due and had not begun; null if there was none
  * @param cancelled when the application has cancelled the job on its leader; null if it has not
  */
 record ScheduleRecord(
@@ -21,6 +22,7 @@ record ScheduleRecord(
         State state,
         Progress progress,
         @Nullable Instant next,
+        @Nullable Instant waiting,
         @Nullable Instant cancelled,
         RunHistory history) {
     private static final String FORMAT = "handover schedule 1";
@@ -83,7 +85,9 @@ record ScheduleRecord(
                         + RecordText.line("retry", progress.retry())
                         + RecordText.line("finished", progress.finished())
                         + RecordText.line("request", progress.request())
-                        + RecordText.line("next", next) + RecordText.line("cancelled", cancelled)
+                        + RecordText.line("next", next)
+                        + RecordText.line("waiting", waiting)
+                        + RecordText.line("cancelled", cancelled)
                         + RecordText.line("owner", owner)
                         + RecordText.line("leader", leader.name)
                         + RecordText.line("version", leader.version)
@@ -116,6 +120,7 @@ record ScheduleRecord(
                     state,
                     progress,
                     RecordText.time(values, "next"),
+                    RecordText.time(values, "waiting"),
                     RecordText.time(values, "cancelled"),
                     RunHistory.decode(values));
         });

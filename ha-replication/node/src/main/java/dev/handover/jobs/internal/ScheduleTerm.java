@@ -5,10 +5,13 @@ import dev.handover.logging.Loggers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -61,7 +64,7 @@ final class ScheduleTerm {
             JobPlan plan,
             JobControls controls,
             @Nullable ScheduleStore store,
-            FollowedSchedule.Presence presence,
+            TickGaps gaps,
             @Nullable ScheduleTerm former) {
         this.job = job;
         this.plan = plan;
@@ -93,15 +96,15 @@ final class ScheduleTerm {
         if (progress.retry() != null) {
             return; // an unfinished run comes first, whatever the settings are now
         }
-        Instant start = now().minus(presence.uptime());
+        Instant start = now().minus(gaps.uptime());
         if (reading != null && record != null && plan.needsRecord()) {
             continueRecord(record, start, reading.clockError());
-            findDueRun(record, start, presence.downUntil());
+            findDueRun(record, start, gaps);
         } else if (schedule instanceof Interval interval) {
             beginInterval(interval, start);
         } else {
-            beginCron(start, presence.downUntil());
-            giveUpUnknown(schedule, null, start);
+            advance(cronOrigin(start, gaps));
+            giveUpGaps(schedule, null, gaps);
         }
     }
 
@@ -129,12 +132,12 @@ final class ScheduleTerm {
         }
     }
 
-    /** A new schedule has no ticks from the time before it applied. */
-    private void beginCron(Instant start, @Nullable Instant downUntil) {
+    /** Returns the time from which a new schedule applies. */
+    private Instant cronOrigin(Instant start, TickGaps gaps) {
         JobLeadership.Predecessor predecessor = job.leadership().predecessor();
-        advance(start);
-        advance(downUntil);
-        advance(predecessor == null ? null : predecessor.until());
+        return Stream.of(start, gaps.idleUntil(), predecessor == null ? null : predecessor.until())
+                .filter(Objects::nonNull)
+                .reduce(start, BinaryOperator.maxBy(Comparator.naturalOrder()));
     }
 
     /** Advances past the runs that have begun, or may have. */
@@ -160,7 +163,7 @@ final class ScheduleTerm {
     }
 
     /** Each later tick of the recorded schedule is due, unless the job was cancelled or its application was down. */
-    private void findDueRun(ScheduleRecord record, Instant start, @Nullable Instant downUntil) {
+    private void findDueRun(ScheduleRecord record, Instant start, TickGaps gaps) {
         boolean isChanged = !record.progress().isOf(schedule);
         Schedule recorded =
                 isChanged ? CronExpressions.ofRecord(record.progress().schedule()) : schedule;
@@ -170,10 +173,7 @@ final class ScheduleTerm {
             skipCancelled(recorded, record.cancelled(), start);
         }
         if (recorded instanceof CronSchedule cron && !controls.isPaused()) {
-            if (window == null && downUntil != null) {
-                giveUpUntil(cron, downUntil, "no instance with the job was running");
-            }
-            giveUpUnknown(cron, record, start);
+            giveUpGaps(cron, record, gaps);
             due = cron.latest(progress.position(), now());
             if (window == null && due != null) {
                 giveUpUntil(cron, due.minusNanos(1), OVERTAKEN);
@@ -184,34 +184,16 @@ final class ScheduleTerm {
         } else if (isChanged) {
             progress = progress.rescheduled(schedule);
             if (schedule instanceof CronSchedule) {
-                beginCron(start, downUntil);
-                giveUpUnknown(schedule, record, start);
+                advance(cronOrigin(start, gaps));
+                giveUpGaps(schedule, record, gaps);
             }
         }
     }
 
-    /**
-     * Gives up the ticks that may have run without a trace in this record: on a leader that stores nothing here and was
-     * out of sight, or under another name in a release without this job. Those of the failover itself stay due.
-     */
-    private void giveUpUnknown(Schedule times, @Nullable ScheduleRecord record, Instant start) {
-        JobLeadership.Predecessor predecessor = job.leadership().predecessor();
-        if (plan.catchUp() != null || controls.isPaused() || predecessor == null) {
-            return;
-        }
-        String leader = predecessor.name();
-        Instant until = predecessor.until();
-        boolean isRecorded = record != null
-                && (record.isOf(leader)
-                        || (until != null && !record.progress().position().isBefore(until)));
-        if (!isRecorded && !controls.wasScheduledBy(leader)) {
-            Instant known = controls.keepsRecords(leader)
-                    ? start
-                    : now().minus(job.leadership().ledFor());
-            giveUpUntil(
-                    times,
-                    known.minus(FollowedSchedule.LONGEST_VACANCY),
-                    "the last leader (" + leader + ") has kept no record of this job here, and may have done its work");
+    /** Without a store, nothing is known of other leaders, and the application has been warned. */
+    private void giveUpGaps(Schedule times, @Nullable ScheduleRecord record, TickGaps gaps) {
+        if (times instanceof CronSchedule cron && store != null && plan.catchUp() == null && !controls.isPaused()) {
+            gaps.of(cron, record, aheadMillis()).forEach(gap -> giveUpUntil(cron, gap.until(), gap.reason()));
         }
     }
 
@@ -252,6 +234,10 @@ final class ScheduleTerm {
 
     private Instant storeTime() {
         return clockOrigin.plusNanos(environment.nanoTime());
+    }
+
+    private long aheadMillis() {
+        return plan.needsRecord() ? Duration.between(storeTime(), environment.now()).toMillis() : 0;
     }
 
     /** Returns the time by which runs are due. */
@@ -413,14 +399,14 @@ final class ScheduleTerm {
         if (store == null || writer == null) {
             return;
         }
-        Instant now = environment.now();
         boolean rests = controls.isPaused()
                 || (job.leadership().isHeldBack() && job.leadership().isVacant());
         Instant next = plan.isFrequent() || rests ? null : nextDue();
-        long aheadMillis =
-                plan.needsRecord() ? Duration.between(storeTime(), now).toMillis() : 0;
+        Instant waiting =
+                next != null && schedule instanceof CronSchedule ? schedule.latest(progress.position(), now()) : null;
         ScheduleRecord.Leader leader =
-                new ScheduleRecord.Leader(job.leadership().self(), job.version(), aheadMillis);
-        writer.offer(new ScheduleRecord(store.name().own(), leader, state, progress, next, cancelled, job.history()));
+                new ScheduleRecord.Leader(job.leadership().self(), job.version(), aheadMillis());
+        writer.offer(new ScheduleRecord(
+                store.name().own(), leader, state, progress, next, waiting, cancelled, job.history()));
     }
 }

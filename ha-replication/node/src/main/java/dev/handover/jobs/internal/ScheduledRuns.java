@@ -104,7 +104,8 @@ final class ScheduledRuns implements DueRuns {
         name = names.get(0);
         view = records == null ? null : new RecordView(records, names, environment, job::inherit);
         followed = new FollowedSchedule(job, plan, controls, view, uptime(), runner.skipped());
-        timer = new JobTimer(this::check, this::nanosToNextCheck, runner.alarms(), environment);
+        boolean recordsWaits = plan.schedule() instanceof CronSchedule && !plan.isFrequent();
+        timer = new JobTimer(this::check, recordsWaits ? this::observe : null, this::nanosToNextCheck, runner.alarms(), environment);
     }
 
     // ---- questions
@@ -288,8 +289,7 @@ final class ScheduledRuns implements DueRuns {
             }
         }
         if (state instanceof Reading reading && hasRead(reading)) {
-            state = new Waiting(
-                    epoch, new ScheduleTerm(job, plan, controls, store, followed.presence(uptime()), former));
+            state = new Waiting(epoch, newTerm());
             name = store == null ? name : store.name();
             controls.lead();
         }
@@ -308,6 +308,11 @@ final class ScheduledRuns implements DueRuns {
                 waiting.term.save(isAtWork());
             }
         }
+    }
+
+    private ScheduleTerm newTerm() {
+        TickGaps gaps = new TickGaps(leadership, controls, uptime(), followed.idleUntil());
+        return new ScheduleTerm(job, plan, controls, store, gaps, former);
     }
 
     /** Carries out the run that is due, if this instance leads, and returns when the method has returned. */

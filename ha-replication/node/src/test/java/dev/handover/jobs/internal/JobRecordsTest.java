@@ -46,6 +46,7 @@ class JobRecordsTest {
                 new Progress("interval", TIME, random.nextInt(11), TIME, null, new JobAction(text(), TIME).encode()),
                 TIME,
                 random.nextBoolean() ? TIME : null,
+                random.nextBoolean() ? TIME : null,
                 history);
     }
 

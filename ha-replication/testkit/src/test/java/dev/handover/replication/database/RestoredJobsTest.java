@@ -1,0 +1,52 @@
+package dev.handover.replication.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.handover.jobs.Jobs;
+import dev.handover.replication.HaNode;
+import dev.handover.testkit.internal.files.SimulatedDisk;
+import dev.handover.testkit.internal.network.SimulatedNetwork;
+import dev.handover.testkit.internal.SimulatedProcess;
+import dev.handover.testkit.internal.Simulator;
+import dev.handover.testkit.internal.database.SimulatedDatabase;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Jobs of disposable instances, whose database goes back. */
+class RestoredJobsTest extends DatabaseScenario {
+    private final SimulatedNetwork network = new SimulatedNetwork(simulator, Duration.ofNanos(200_000));
+    private final List<Long> minutes = new ArrayList<>();
+    private SimulatedDatabase.Backup backup;
+
+    @Test
+    void shouldNotRepeatARunThatIsLostWithItsLeaderAndItsClaim() {
+        List.of("a", "b", "c").forEach(this::start);
+        pass(170);
+        backup = database.backup();
+        pass(30);
+        database.restore(backup);
+        database.start();
+        pass(170);
+
+        assertThat(minutes).containsExactly(3L, 6L);
+    }
+
+    private void start(String name) {
+        SimulatedProcess process = simulator.newProcess(name);
+        HaNode node = HaNode.builder()
+                .database(database.dataSource(process), CLUSTER)
+                .transport(network.transport(process, name, 7101))
+                .temporaryDirectory(process.mount(new SimulatedDisk()))
+                .start();
+        Jobs.recurring(node, "billing").cron("0 3,6 * * * *", ZoneOffset.UTC).execute(run -> {
+            minutes.add(Duration.between(Simulator.BEGINNING, run.due()).toMinutes());
+            if (minutes.size() == 1) {
+                database.stop();
+                simulator.world().timers().execute(process::kill);
+            }
+        });
+    }
+}
