@@ -6,6 +6,7 @@ import com.cronutils.model.time.ExecutionTime;
 import com.cronutils.parser.CronParser;
 import dev.handover.logging.Loggers;
 import java.time.DateTimeException;
+import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
@@ -110,10 +111,11 @@ public final class CronExpressions {
             return after -> times.nextExecution(after).orElse(null);
         }
         int day = Integer.parseInt(late.group(1));
+        boolean countsWeeks = expression.split(" ", -1)[5].contains("#");
         Times anyDay = times(late.replaceFirst("*"));
         return after -> {
             ZonedDateTime next = anyDay.after(after);
-            while (next != null && !isNearestWeekday(next.toLocalDate(), day)) {
+            while (next != null && !isNearestWeekday(next.toLocalDate(), day, countsWeeks)) {
                 int days = Math.max(1, day - 1 - next.getDayOfMonth());
                 next = next.getYear() > after.getYear() + CYCLE_YEARS
                         ? null
@@ -124,10 +126,13 @@ public final class CronExpressions {
         };
     }
 
-    /** As in Spring, a month has none if it lacks that day, or ends with it on a Sunday. */
-    private static boolean isNearestWeekday(LocalDate date, int day) {
+    /**
+     * As in Spring, a month has none if it ends with that day on a Sunday, or lacks it. But where the weekday has
+     * #, Spring takes a Friday at the end of a month for the eve of the missing day.
+     */
+    private static boolean isNearestWeekday(LocalDate date, int day, boolean countsWeeks) {
         if (day > date.lengthOfMonth()) {
-            return false;
+            return countsWeeks && date.getDayOfMonth() == day - 1 && date.getDayOfWeek() == DayOfWeek.FRIDAY;
         }
         return date.getDayOfMonth()
                 == switch (date.withDayOfMonth(day).getDayOfWeek()) {

@@ -41,8 +41,8 @@ class PlainCronTest {
                             .map(field -> field.split(" ", -1))
                             .map(all -> all[random.nextInt(all.length)])
                             .collect(Collectors.joining(" "));
-            if (expression.matches(".*W .*FRI#5")) {
-                continue; // Spring then takes the last day of a short month for the day before the next one
+            if (expression.matches(".* 31W (\\S+ \\S*5L|[^*]\\S* FRI#5)")) {
+                continue; // whether Spring takes a Friday 30th then depends on the day from which it searches
             }
             String zone = List.of("UTC", "Europe/Berlin", "Asia/Kolkata").get(random.nextInt(3));
             CronSchedule spring = CatchUpRule.cron(expression, zone);
@@ -77,7 +77,11 @@ class PlainCronTest {
                 "0 */60 * * * *",
                 "0 0/15 2 * * *",
                 "0 0 1-6 * * *",
-                "0 0 9 31W * *"
+                "0 0 9 31W * *",
+"0 0 9 31W * FRI",
+"0 0 9 31W * FRI#5",
+"0 0 9 30W * FRI#5",
+"0 0 9 29W * FRI#4"
             })
     void shouldFollowTheClockAsSpringDoesHoweverItIsWritten(String expression) {
         ZoneId zone = ZoneId.of("Europe/Berlin");
