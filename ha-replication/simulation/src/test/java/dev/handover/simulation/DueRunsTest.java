@@ -15,6 +15,7 @@ import dev.handover.jobs.internal.Tick;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -237,6 +238,34 @@ class DueRunsTest extends JobScenario {
         at(7300);
 
         assertThat(bill.ticks).extracting(Tick::due).containsExactly(time(3600), time(5400));
+    }
+
+    /** Hours count from the first midnight in Berlin. Each release has its hour, and then that of its cron. */
+    @ParameterizedTest
+    @CsvSource({
+        "2, 27 4, 26 52", "4, 27 2, 28 50", "4, 27 5, 29 53", "2, 27 1, 26 49", "23, 36 1, 23 47 49",
+        "2, 27 5 28 6, 26 54", "2, 27 5 28 2, 26 50", "6, 27 2 28 6, 30 54", "6, 27 2 28 1, 30 49", "0, 27 4, 24 52"
+    })
+    void shouldRunOnceEachDayWhenItsHourIsMoved(int hour, String releases, String expected) {
+        int midnight = -9 * 3600;
+        int[] steps = Stream.of(releases.split(" ")).mapToInt(Integer::parseInt).toArray();
+        catchUp(hour % 4 == 0 || steps.length > 2);
+        bill.schedule = dailyAt(hour);
+        cluster.lead(start());
+        for (int i = 0; i < steps.length; i += 2) {
+            bill.schedule = dailyAt(steps[i + 1]);
+            deployAt(midnight + 3600 * steps[i]);
+        }
+        at(midnight + 3600 * 60);
+
+        assertThat(bill.runs)
+                .map(run -> String.valueOf((Integer.parseInt(run.split(" ", -1)[1]) - midnight) / 3600))
+                .containsExactly(expected.split(" "));
+        assertThat(outcomes()).containsOnly(Outcome.SUCCEEDED);
+    }
+
+    private static Schedule dailyAt(int hour) {
+        return JobCluster.cron("0 0 " + hour + " * * *", ofHours(24), ofHours(hour));
     }
 
     @Test

@@ -21,7 +21,11 @@ record AtMostOnce(Job job, JobPlan plan) implements RunPolicy {
 
     @Override
     public Progress settled(Progress progress, boolean isPaused, Instant now) {
-        return isPaused && progress.retry() == null && plan.schedule() instanceof CronSchedule cron
+        Instant retry = progress.retry();
+        if (isPaused && retry != null && progress.attempt() == 0 && !retry.isAfter(now)) {
+            return progress.attempted(0, null); // a tick of the former schedule
+        }
+        return isPaused && retry == null && plan.schedule() instanceof CronSchedule cron
                 ? progress.advanced(cron.latest(progress.position(), now))
                 : progress;
     }

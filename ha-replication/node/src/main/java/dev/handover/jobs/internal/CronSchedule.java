@@ -118,6 +118,14 @@ public final class CronSchedule implements Schedule {
                 : LocalDateTime.ofInstant(after, zone);
     }
 
+    /** Returns the tick of the day that begins then; null if it has none, or several. */
+    @Nullable
+    Instant onlyTickOn(ZonedDateTime day) {
+        Instant before = day.toInstant().minusNanos(1);
+        Instant last = latest(before, day.plusDays(1).toInstant().minusNanos(1));
+        return last != null && last.equals(next(before)) ? last : null;
+    }
+
     public ZonedDateTime local(Instant time) {
         return time.atZone(zone);
     }

@@ -38,6 +38,11 @@ record RunHistory(long serial, List<RunResult> runs, int failures, LastRun last)
         return new RunHistory(serial, runs, failures, figures);
     }
 
+    boolean hasRunSince(Instant time) {
+        return runs.stream()
+                .anyMatch(run -> run.outcome() != RunResult.Outcome.MISSED && !run.start().isBefore(time));
+    }
+
     /** Returns this history as a new leader continues it. */
     RunHistory continued() {
         return new RunHistory(serial + TERM_STEP, runs, failures, last);

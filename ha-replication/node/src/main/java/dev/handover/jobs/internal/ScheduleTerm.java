@@ -4,6 +4,8 @@ import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -182,12 +184,29 @@ final class ScheduleTerm {
         if (isChanged && recorded != null && due != null && !recorded.isFrequent()) {
             progress = progress.rescheduled(recorded).at(due).attempted(0, due);
         } else if (isChanged) {
-            progress = progress.rescheduled(schedule);
-            if (schedule instanceof CronSchedule) {
-                advance(cronOrigin(start, gaps));
-                giveUpGaps(schedule, record, gaps);
+            reschedule(recorded, schedule instanceof CronSchedule ? cronOrigin(start, gaps) : progress.position());
+            giveUpGaps(schedule, record, gaps);
+        }
+    }
+
+    /** Lets the present schedule apply after that time. If a daily run is moved across it, the day keeps one run. */
+    private void reschedule(@Nullable Schedule recorded, Instant since) {
+        Progress changed = progress.rescheduled(schedule).advanced(since);
+        if (schedule instanceof CronSchedule cron && recorded instanceof CronSchedule former) {
+            ZonedDateTime day = cron.local(now()).truncatedTo(ChronoUnit.DAYS);
+            Instant old = former.onlyTickOn(day);
+            Instant moved = cron.onlyTickOn(day);
+            if (old != null && moved != null && progress.position().isBefore(old)) {
+                if (old.isAfter(since) && !moved.isAfter(since)) {
+                    LOG.info("{}: today's run keeps its time of {}, because the new one is over", job.name(), old);
+                    changed = progress.at(old).attempted(0, old);
+                }
+            } else if (old != null && moved != null && moved.isAfter(since) && job.history().hasRunSince(day.toInstant())) {
+                LOG.info("{}: has run today, so its new time applies from tomorrow", job.name());
+                changed = changed.advanced(moved);
             }
         }
+        progress = changed;
     }
 
     /** Without a store, nothing is known of other leaders, and the application has been warned. */
@@ -315,7 +334,7 @@ final class ScheduleTerm {
         }
         progress = policy.settled(progress, controls.isPaused(), now);
         if (progress.retry() == null && !progress.isOf(schedule)) { // the last run of the former schedule has ended
-            progress = progress.rescheduled(schedule).advanced(now);
+            reschedule(CronExpressions.ofRecord(progress.schedule()), now);
         }
         controls.served(progress.request());
     }
