@@ -115,11 +115,9 @@ final class SignalGroup {
         boolean byTotal = fresh.service() == null
                 || (since.served() == 0 && (Signals.isJob(signal) || since.failed() >= Variation.SEVERAL));
         Point total = failures(signal, since, false);
-        if (found != Strength.CERTAIN
-                && byTotal
-                && since.failed() > 1
-                && total.exceeds(margin)
-                && total.evidence(oldTrials) > threshold) {
+        boolean isBeyondChance = total.evidence(oldTrials) > threshold
+                || (Signals.isJob(signal) && since.served() == 0 && total.expected() == 0);
+        if (found != Strength.CERTAIN && byTotal && since.failed() > 1 && total.exceeds(margin) && isBeyondChance) {
             return Strength.LASTING;
         }
         return found == Strength.NONE && onlyFails(signal) ? Strength.POSSIBLE : found;

@@ -89,6 +89,21 @@ class DefaultAnalysisTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"0,FAIL", "1,FAIL", "3,FAIL", "-1,PASS"})
+    void shouldNotCommitAJobThatHasOnlyFailedUnlessItFailedBefore(int successes, Verdict verdict) {
+        Finding finding = played.play(300, monitor -> {
+            answer(monitor, 5, 200);
+            if (played.second == 10 || played.second == 100) {
+                monitor.recordRun("billing", true);
+            } else if (played.second == 0) {
+                IntStream.range(0, Math.abs(successes)).forEach(run -> monitor.recordRun("billing", successes < 0));
+            }
+        });
+
+        assertThat(finding.verdict()).isEqualTo(verdict);
+    }
+
+    @ParameterizedTest
     @CsvSource({"listener mail,10,FAIL", "GET /poll,12000,PASS"})
     void shouldTimeListenersButNoLongPolls(String signal, long millis, Verdict verdict) {
         Finding finding = played.play(
