@@ -317,7 +317,8 @@ final class CommandCatalog {
                                     of(
                                             "--deploy",
                                             "COMMAND",
-                                            "calls it with the idle colour or that of --to, and tries what it starts; implies --wait"),
+                                            "calls it with the idle colour or that of --to, and tries what it starts;"
+ + " implies --wait"),
                                     of("--to", "COLOUR", "begins a switch to this colour"),
                                     flag(
                                             "--new",

@@ -62,7 +62,7 @@ final class DeployCommand {
     ExitCode run() throws IOException, RefusedException {
         Set<String> names = recordNames();
         StoredSwitch before = names.contains(RECORD + service) ? StoredSwitch.read(connection.store(), service) : null;
-        String colour = before == null ? firstColour(names) : nextColour(before);
+        String colour = before == null ? firstColour() : nextColour(before);
         String request = colour + processes(names);
         output.say("waiting: for '" + script + " " + colour + "'");
         int code = arguments.host().run(script, colour);
@@ -72,7 +72,7 @@ final class DeployCommand {
         }
         deadlineNanos = environment.nanoTime() + START.toNanos();
         while (before == null && !recordNames().contains(RECORD + service)) {
-            waitFor("no instance of service " + service + " has started");
+            waitFor("no instance of service " + service + " has started on this store");
         }
         ConfigurationStore store = connection.store();
         long known = before == null ? 0 : before.lastNumber();
@@ -93,27 +93,18 @@ final class DeployCommand {
 
     /** A store that does not answer is an error, because a guess could replace the live colour. */
     private Set<String> recordNames() throws IOException {
-        return isNewDatabase()
+        return arguments.has(Database.OPTION) && Database.isUnused(arguments)
                 ? Set.of()
                 : Store.answer(connection.store().records().names(), connection.store());
     }
 
-    private boolean isNewDatabase() throws IOException {
-        return arguments.has(Database.OPTION) && Database.isUnused(arguments);
-    }
-
-    private String firstColour(Set<String> names) throws IOException, RefusedException {
-        if (chosen != null) {
-            return chosen;
+    /** A wrong store looks like a first deployment, and a guess could then replace the live colour. */
+    private String firstColour() throws RefusedException {
+        if (chosen == null) {
+            throw new RefusedException("the store has no blue-green service " + service + ", so nothing was deployed;"
+                    + " check --service, --cluster and the store's address, or add --to blue for its first deployment");
         }
-        boolean mayBeMistyped = arguments.has(Database.OPTION)
-                ? !isNewDatabase()
-                : names.stream().anyMatch(name -> name.startsWith(RECORD));
-        if (mayBeMistyped) {
-            throw new RefusedException("the store is in use, but has no blue-green service " + service
-                    + "; check --service and --cluster, or add --to blue for its first deployment");
-        }
-        return "blue";
+        return chosen;
     }
 
     private String nextColour(StoredSwitch record) throws RefusedException {

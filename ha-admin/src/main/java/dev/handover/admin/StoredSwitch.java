@@ -63,7 +63,8 @@ final class StoredSwitch {
                 .orElseThrow(
                         () -> new IOException(
                                 "there is no blue-green service " + service
-                                        + "; check --service, and that the instances have a colour. Deploy the first version with --deploy"))
+                                        + "; check --service, and that the instances have a colour."
+ + " Deploy the first version with --deploy and --to"))
                 .content());
     }
 

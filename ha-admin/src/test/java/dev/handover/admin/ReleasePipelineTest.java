@@ -59,6 +59,10 @@ class ReleasePipelineTest {
         ScheduledExecutorService balancer = Executors.newSingleThreadScheduledExecutor();
         try (PostgresServer server = new PostgresServer(data)) {
             url = server.url();
+            try (Child pipeline = pipeline("")) {
+                assertThat(pipeline.awaitExit()).as(pipeline::output).isEqualTo(3);
+                assertThat(pipeline.output()).contains("add --to blue").doesNotContain("deploying");
+            }
             try (Child pipeline = release("blue", "1")) {
                 assertThat(pipeline.awaitExit()).as(pipeline::output).isZero();
             }
@@ -105,19 +109,23 @@ class ReleasePipelineTest {
 
     /** The deployment returns before its instance runs, as {@code kubectl apply} does. */
     private Child release(String colour, String version) throws IOException {
+        Child pipeline = pipeline(instances.isEmpty() ? " --to blue" : "");
+        pipeline.awaitLine("deploying " + colour);
+        deploy(colour, version);
+        return pipeline;
+    }
+
+    private Child pipeline(String more) throws IOException {
         Path script = Files.writeString(directory.resolve("deploy.sh"), "#!/bin/sh\necho \"deploying $1\"\n");
         assertThat(script.toFile().setExecutable(true)).isTrue();
         String given = "ha-admin() { \"$JAVA\" -XX:TieredStopAtLevel=1 " + AdminMain.class.getName()
                 + " \"$@\"; }; cd '" + directory + "'\n";
-        Child pipeline = Program.bash(given + block(GUIDE, "sh"))
+        return Program.bash(given + block(GUIDE, "sh").strip() + more)
                 .env("JAVA", Program.JAVA)
                 .env("CLASSPATH", CLASSES)
                 .env("HA_ADMIN_DATABASE", url)
                 .limit(LIMIT)
                 .start();
-        pipeline.awaitLine("deploying " + colour);
-        deploy(colour, version);
-        return pipeline;
     }
 
     private void deploy(String colour, String version) {

@@ -106,7 +106,10 @@ class SwitchCommandTest {
         try (AdminCluster cluster =
                 new AdminCluster(SimulatedTests.directory()).withStore(List.of("--voters", voters))) {
             cluster.start("a", "b", "c");
-            TestThread<Ran> first = deployment();
+            Ran unknown = ask("orders", "--deploy", "false");
+            assertThat(unknown.code()).isEqualTo(Admin.REFUSED);
+            assertThat(unknown.err()).contains("nothing was deployed", "add --to blue");
+            TestThread<Ran> first = deployment("--to", "blue");
             BlueGreen blue = deployed(cluster.node("a"), "blue", () -> true);
             assertThat(first.get().out()).contains("blue is live, without a comparison");
 
@@ -141,8 +144,9 @@ class SwitchCommandTest {
     }
 
     /** The script only orders the deployment, which begins some simulated seconds later. */
-    private TestThread<Ran> deployment() throws InterruptedException {
-        TestThread<Ran> pipeline = TestThread.call(() -> ask("orders", "--deploy", "true"));
+    private TestThread<Ran> deployment(String... more) throws InterruptedException {
+        String[] options = {"--voters", voters, "--service", "orders", "--deploy", "true"};
+        TestThread<Ran> pipeline = TestThread.call(() -> Ran.command("", "switch", options, more));
         TestEnvironment.current().sleep(Duration.ofSeconds(15).toNanos());
         return pipeline;
     }
