@@ -23,6 +23,7 @@ final class SignalCounters {
     private final Map<String, SignalHistory> counters = new ConcurrentHashMap<>();
     private final SignalHistory others;
     private final SignalHistory requests;
+    private final Outages outages = new Outages();
     private volatile int routes;
     private volatile int jobs;
     private long closedNanos;
@@ -51,6 +52,7 @@ final class SignalCounters {
         counter.count(kind, bucket, isRequest ? age : EarlyLatencies.MATURE, now);
         if (isRequest) {
             requests.count(kind, bucket, EarlyLatencies.MATURE, now);
+            outages.count(kind, now);
         }
     }
 
@@ -112,7 +114,7 @@ final class SignalCounters {
                 .mapToObj(stage -> cold(stage, early.size() - 1))
                 .toList();
         Signals.Service service =
-                new Signals.Service(requests.baseline(now, active).variation(), requests.isFailing(), cold);
+                new Signals.Service(requests.baseline(now, active).variation(), outages.isFailing(), cold, outages.longestMillis(now), 0);
         return new Signals(before, SignalHistory.MINUTE.toMillis(), Map.of(), List.of(), age, early, Map.of(), service);
     }
 
@@ -141,8 +143,13 @@ final class SignalCounters {
     }
 
     synchronized void beginBake(Duration bakeTime, long now) {
+        outages.end();
         originNanos = now;
         sliceNanos = bakeTime.isZero() ? PERIOD : Slice.nanosIn(bakeTime);
+    }
+
+    long outageMillis() {
+        return outages.presentMillis();
     }
 
     synchronized void endBake() {

@@ -91,7 +91,20 @@ final class SignalGroup {
                         : Strength.LASTING;
             }
         }
+        if (isBusy && isInOutage()) {
+            errors = Strength.CERTAIN;
+        }
         return moreErrors(signals, errors).or(slower(signals, allSlow));
+    }
+
+    /** Returns whether requests have begun to fail altogether, for far longer than they ever did before. */
+    private boolean isInOutage() {
+        long millis = fresh.requests().outageMillis();
+        return millis >= OUTAGE.toMillis()
+                && millis > Series.LASTING * old.requests().longestOutageMillis()
+                && fresh.sinceAll(signals).served() > 0
+                && signals.stream().allMatch(Signals::isRequest)
+                && allErrors.latest(1).sum().exceeds(MOSTLY);
     }
 
     /** Returns whether work that used to succeed, or is new, has only failed. */

@@ -28,7 +28,6 @@ final class SignalHistory {
 
     private final AtomicLong pauseNanos = new AtomicLong();
     private volatile long succeededNanos;
-    private volatile boolean failing;
     /** Only slices with outcomes, the newest first. */
     private final Deque<Past> past = new ArrayDeque<>();
 
@@ -50,10 +49,7 @@ final class SignalHistory {
 
     /** @param age number of requests that the process has served */
     void count(Outcomes.Kind kind, int bucket, long age, long now) {
-        if (kind == Outcomes.Kind.FAILED) {
-            failing = true;
-        } else if (kind != Outcomes.Kind.REFUSED) {
-            failing = false;
+        if (kind == Outcomes.Kind.SUCCEEDED || kind == Outcomes.Kind.REDIRECTED) {
             latencies.incrementAndGet(bucket);
             long pause = now - succeededNanos;
             succeededNanos = now;
@@ -72,11 +68,6 @@ final class SignalHistory {
                     case REFUSED -> 2;
                     case FAILED -> 3;
                 });
-    }
-
-    /** Returns whether the last outcome, apart from refusals, was a failure. */
-    boolean isFailing() {
-        return failing;
     }
 
     /** Ends a time in which no work was expected. */

@@ -69,15 +69,23 @@ record Signals(
      *
      * @param failing whether the last one failed, so that the switch may have begun in an outage
      * @param cold for each of the {@link EarlyLatencies}' stages, by how many buckets they were slower than later
+     * @param longestOutageMillis the longest time in which all of them failed
+     * @param outageMillis unlike the rest, of the present: for how long all requests have been failing
      */
-    record Service(Variation variation, boolean failing, List<Integer> cold) {
-        static final Service NONE = new Service(Variation.UNKNOWN, false, List.of());
+    record Service(Variation variation, boolean failing, List<Integer> cold, long longestOutageMillis, long outageMillis) {
+        static final Service NONE = new Service(Variation.UNKNOWN, false, List.of(), 0, 0);
+
+        Service inOutage(long millis) {
+            return new Service(variation, failing, cold, longestOutageMillis, millis);
+        }
 
         Service plus(Service other) {
             return new Service(
                     variation.plus(other.variation),
                     failing || other.failing,
-                    cold.size() > other.cold.size() ? cold : other.cold);
+                    cold.size() > other.cold.size() ? cold : other.cold,
+                    Math.max(longestOutageMillis, other.longestOutageMillis),
+                    Math.max(outageMillis, other.outageMillis));
         }
     }
 
@@ -164,6 +172,8 @@ record Signals(
         if (service != null) {
             into.put("signals.variation", service.variation.encode())
                     .put("signals.failing", service.failing)
+                    .put("signals.longestOutage", service.longestOutageMillis)
+                    .put("signals.outage", service.outageMillis)
                     .putAll("signals.cold", service.cold);
         }
         Set<String> names = new TreeSet<>(before.keySet());
@@ -224,7 +234,9 @@ record Signals(
                                 Boolean.parseBoolean(from.text("signals.failing")),
                                 from.parts("signals.cold").stream()
                                         .map(Integer::valueOf)
-                                        .toList())
+                                        .toList(),
+                                Long.parseLong(from.text("signals.longestOutage", "0")),
+                                Long.parseLong(from.text("signals.outage", "0")))
                         : null);
     }
 }

@@ -273,7 +273,7 @@ public final class TrafficMonitor {
                 early.age(),
                 baseline.early(),
                 baseline.before().isEmpty() ? signals.slices() : Map.of(),
-                baseline.requests());
+                baseline.requests().inOutage(signals.outageMillis()));
     }
 
     /** Returns the completed requests that began after the last {@link #mark}, or all without one. */

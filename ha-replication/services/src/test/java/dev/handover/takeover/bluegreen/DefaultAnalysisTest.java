@@ -22,12 +22,24 @@ class DefaultAnalysisTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"500,0,5", "401,0,10", "500,30,60", "500,55,85"})
+    @CsvSource({"500,0,5", "401,0,10", "500,30,35", "500,32,37", "500,58,63"})
     void shouldSoonRollBackAVersionThatFailsEverything(int status, int from, int latest) {
         Finding finding = played.play(300, monitor -> answer(monitor, 10, played.second > from ? status : 200));
 
         assertThat(finding.verdict()).isEqualTo(Verdict.FAIL);
         assertThat(played.second).isLessThanOrEqualTo(latest);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,3,PASS", "0,8,FAIL", "5,8,PASS", "5,60,FAIL"})
+    void shouldMeasureAnOutageByThoseOfTheOldVersion(int before, int since, Verdict verdict) {
+        Finding finding = played.play(3600, monitor -> {
+            boolean isOut = (played.second > -3000 && played.second <= -3000 + before)
+                    || (played.second > 20 && played.second <= 20 + since);
+            answer(monitor, 10, isOut ? 503 : 200);
+        });
+
+        assertThat(finding.verdict()).isEqualTo(verdict);
     }
 
     @Test
