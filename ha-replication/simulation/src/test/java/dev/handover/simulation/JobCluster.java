@@ -299,7 +299,7 @@ final class JobCluster implements AutoCloseable {
             Job job = jobs.get(method);
             JobPlan plan = new JobPlan(method.name(), method.declaration(), method.schedule(), method.catchUp());
             Consumer<Tick> work =
-                    tick -> new TaskCall(job, tick, failed -> {}).make((same, leading) -> method.run(this, tick), null);
+                    tick -> new TaskCall(job, tick, (nanos, failed) -> {}).make((same, leading) -> method.run(this, tick), null);
             schedules.put(
                     method,
                     engine.schedule(job, plan, new JobRunner(work, this::after, store, process.nanoTime(), () -> {})));

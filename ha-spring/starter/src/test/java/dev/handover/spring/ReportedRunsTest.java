@@ -1,6 +1,9 @@
 package dev.handover.spring;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.ArgumentMatchers.longThat;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.timeout;
 import static org.mockito.Mockito.verify;
@@ -63,7 +66,7 @@ class ReportedRunsTest {
         runner.withUserConfiguration(Ticking.class).run(context -> {
             verify(traffic, timeout(60_000)).declareJob("Ticking.tick");
             throne.give(1);
-            verify(traffic, timeout(60_000).atLeastOnce()).recordRun("Ticking.tick", false);
+            verify(traffic, timeout(60_000).atLeastOnce()).recordRun(eq("Ticking.tick"), anyLong(), eq(false));
         });
     }
 
@@ -94,7 +97,7 @@ class ReportedRunsTest {
             }
             if (!fate.startsWith("is")) {
                 for (String job : List.of("Billing.now", "Billing.later", "Billing.reactive")) {
-                    verify(traffic).recordRun(job, fate.equals("fails"));
+                    verify(traffic).recordRun(eq(job), longThat(nanos -> nanos > 0), eq(fate.equals("fails")));
                 }
             }
             verifyNoMoreInteractions(traffic);

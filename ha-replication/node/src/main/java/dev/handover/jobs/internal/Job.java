@@ -269,6 +269,11 @@ public final class Job {
             }
         }
 
+        /** Returns the time since it has got its turn. */
+        public long nanos() {
+            return environment.nanoTime() - turn.begunNanos;
+        }
+
         public boolean hasTimedOut() {
             return timedOut.getNow(false);
         }
@@ -368,7 +373,7 @@ public final class Job {
                     return false;
                 }
                 isRecorded = true;
-                Duration duration = Duration.ofNanos(environment.nanoTime() - turn.begunNanos);
+                Duration duration = Duration.ofNanos(nanos());
                 Instant success = history.last().success();
                 if (outcome == RunResult.Outcome.SUCCEEDED) {
                     success = environment.now();

@@ -6,7 +6,6 @@ import dev.handover.leadership.Leadership;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a job in plain Java, on the thread that has created it. */
@@ -19,14 +18,18 @@ public final class TaskCall {
         void run(Tick tick, Leadership.Leading leading) throws Exception;
     }
 
+    /** Gets the end of a run, unless a stop or the end of the leadership cuts it short. */
+    public interface Report {
+        void ended(long nanos, boolean failed);
+    }
+
     private final Job job;
     private final Tick tick;
-    private final Consumer<Boolean> report;
+    private final Report report;
     private final Interruption interruption;
     private volatile boolean wasAskedToEnd;
 
-    /** @param report gets whether the run has failed, unless a stop or the end of the leadership cuts it short */
-    public TaskCall(Job job, Tick tick, Consumer<Boolean> report) {
+    public TaskCall(Job job, Tick tick, Report report) {
         this.report = report;
         this.job = job;
         this.tick = tick;
@@ -39,7 +42,7 @@ public final class TaskCall {
             interruption.end(true);
             return;
         }
-        run.whenTimedOut(() -> report.accept(true));
+        run.whenTimedOut(() -> report.ended(run.nanos(), true));
         ClassLoader before = Thread.currentThread().getContextClassLoader();
         Registration watched = watch(run.leading());
         Throwable failure = null;
@@ -58,9 +61,9 @@ public final class TaskCall {
         RefusedEpoch.forget();
         RunResult.Outcome outcome = run.end(failure, Job.Disturbance.of(interruption.hasHappened(), wasAskedToEnd));
         if (outcome == RunResult.Outcome.SUCCEEDED) {
-            report.accept(false);
+            report.ended(run.nanos(), false);
         } else if (outcome == RunResult.Outcome.FAILED) {
-            report.accept(true);
+            report.ended(run.nanos(), true);
             throw new CompletionException(failure);
         }
     }

@@ -32,10 +32,10 @@ final class ScheduledRunReports implements ColourClaims.RunReports {
     }
 
     @Override
-    public synchronized void record(String job, boolean failed) {
+    public synchronized void record(String job, long nanos, boolean failed) {
         if (foreign.getOrDefault(job, 0L) <= 0) {
             foreign.merge(job, -1L, Long::sum);
-            traffic.recordRun(job, failed);
+            traffic.recordRun(job, nanos, failed);
         }
     }
 }

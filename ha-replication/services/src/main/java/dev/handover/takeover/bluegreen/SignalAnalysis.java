@@ -109,10 +109,10 @@ final class SignalAnalysis {
 
     /** Returns whether the signal has run often enough, without a sign that it is worse. */
     boolean isCleared(String signal) {
+        SignalGroup group = groupOf(signal);
         return hasRunEnough(signal)
-                && !groupOf(signal)
-                        .judge(signal)
-                        .isAtLeast(Signals.isJob(signal) ? Strength.LASTING : Strength.POSSIBLE);
+                && !group.judge(signal).isAtLeast(Signals.isJob(signal) ? Strength.LASTING : Strength.POSSIBLE)
+                && !group.isMostlySlow(signal);
     }
 
     private String summary(String doubt) {

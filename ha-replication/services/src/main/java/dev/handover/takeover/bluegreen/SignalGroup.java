@@ -28,6 +28,9 @@ final class SignalGroup {
     /** Time after which a busy version without any success is rejected. */
     private static final Duration OUTAGE = Duration.ofSeconds(4);
 
+    /** A second. A job runs too rarely for its code to be compiled within the bake time, and no client waits for it. */
+    private static final Duration JOB_SLACK = Duration.ofSeconds(1).dividedBy(Signals.JOB_SCALE);
+
     private final Signals old;
     private final Signals fresh;
     private final List<String> signals;
@@ -191,16 +194,21 @@ final class SignalGroup {
 
     private boolean isTimed(String signal) {
         Baseline before = old.before(signal);
-        return !Signals.isJob(signal)
-                && !signal.equals(Signals.OTHERS)
+        return !signal.equals(Signals.OTHERS)
                 && !fresh.ignores(signal)
                 && before.latest().served() >= Variation.SEVERAL
                 && before.variation().slices() > 0
-                && !before.variation().isLongPoll();
+                && (Signals.isJob(signal) ? before.variation().usualTail() > 0 : !before.variation().isLongPoll());
     }
 
     private boolean isSlow(String signal, Slice slice) {
-        return slack != null && old.before(signal).variation().isSlow(slice, cold, slack);
+        return slack != null
+                && old.before(signal).variation().isSlow(slice, cold, Signals.isJob(signal) ? JOB_SLACK : slack);
+    }
+
+    /** Returns whether most of its work so far was slow. */
+    boolean isMostlySlow(String signal) {
+        return isTimed(signal) && slowness(List.of(signal), false).sum().exceeds(MOSTLY);
     }
 
     private Series slowness(List<String> some, boolean againstWorst) {
@@ -233,12 +241,13 @@ final class SignalGroup {
         return Difference.of(
                 found,
                 "slower than before" + (some.size() > 1 ? ", such as in " : " in ") + worst,
-                latencies(before),
-                latencies(since));
+                latencies(worst, before),
+                latencies(worst, since));
     }
 
-    private static String latencies(Variation of) {
-        return "median up to " + TrafficSample.millis(TrafficSample.upperEdge(of.usualMedian())) + " ms, 95% up to "
-                + TrafficSample.millis(TrafficSample.upperEdge(of.usualTail())) + " ms";
+    private static String latencies(String signal, Variation of) {
+        int scale = Signals.isJob(signal) ? Signals.JOB_SCALE : 1;
+        return "median up to " + TrafficSample.millis(TrafficSample.upperEdge(of.usualMedian()).multipliedBy(scale)) + " ms, 95% up to "
+                + TrafficSample.millis(TrafficSample.upperEdge(of.usualTail()).multipliedBy(scale)) + " ms";
     }
 }

@@ -176,11 +176,20 @@ public final class TrafficMonitor {
         count(route == null ? Signals.UNROUTED : route, nanos, kind);
     }
 
-    /** Records the end of a run as the signal {@code job NAME}. It does not count as a request. */
+    /** Records the end of a run as the signal {@code job NAME}, without a duration. It does not count as a request. */
     public void recordRun(String job, boolean failed) {
+        countRun(job, 0, failed);
+    }
+
+    /** Records the end of a run whose duration is compared, too. */
+    public void recordRun(String job, long nanos, boolean failed) {
+        countRun(job, Math.max(1, TrafficSample.bucket(nanos / Signals.JOB_SCALE)), failed);
+    }
+
+    private void countRun(String job, int bucket, boolean failed) {
         runListener.accept(job);
-        signals.count(
-                Signals.JOB + job, failed ? Outcomes.Kind.FAILED : Outcomes.Kind.SUCCEEDED, 0, 0, nanoTime.getAsLong());
+        Outcomes.Kind kind = failed ? Outcomes.Kind.FAILED : Outcomes.Kind.SUCCEEDED;
+        signals.count(Signals.JOB + job, kind, bucket, 0, nanoTime.getAsLong());
     }
 
     /** Declares a job before its first run, so that the result of a switch names it if it did not run. */

@@ -124,6 +124,22 @@ class DefaultAnalysisTest {
         assertThat(finding.verdict()).isEqualTo(verdict);
     }
 
+    @ParameterizedTest
+    @CsvSource({"2,200,PASS", "2,3000,FAIL", "20000,25000,PASS", "20000,60000,FAIL", "-1,60000,PASS"})
+    void shouldTimeJobsWithASecondOfSlack(long before, long since, Verdict verdict) {
+        Finding finding = played.play(900, monitor -> {
+            long millis = played.second > 0 ? since : before;
+            if (played.second % 20 == 0 && millis < 0) {
+                monitor.recordRun("mail", false);
+            } else if (played.second % 20 == 0) {
+                monitor.recordRun("mail", millis * 1_000_000, false);
+            }
+        });
+
+        assertThat(finding.verdict()).isEqualTo(verdict);
+        assertThat(finding.reason()).contains(verdict == Verdict.FAIL ? "slower than before in job mail" : "job mail");
+    }
+
     @Test
     void shouldFitTheSlicesOfAllSignalsIntoARecord() {
         played.play(1, monitor -> IntStream.range(0, played.second % 5 == 0 ? 500 : 0)

@@ -66,12 +66,27 @@ class ReleaseWatchTest {
                 .isEqualTo(Optional.ofNullable(finding));
     }
 
+    @ParameterizedTest
+    @CsvSource({"11,", "50,slower than before in job nightly"})
+    void shouldTimeARareJob(long minutes, String finding) throws Exception {
+        release();
+        for (int night = 0; night < 4; night++) {
+            one("g1").traffic.recordRun("nightly", TimeUnit.MINUTES.toNanos(minutes), false);
+            pass(11);
+        }
+
+        assertThat(one("g1").blueGreen.regression().map(text -> text.replaceAll(".* it: | \\(.*", "")))
+                .isEqualTo(Optional.ofNullable(finding));
+    }
+
     private void release() throws Exception {
         service.analysis = DefaultAnalysis.DEFAULTS;
         service.colourSettings = builder -> builder.tick(Duration.ofMillis(500)).buildId("1");
         service.startAll("b1", "g1");
         pass(5);
-        one("b1").traffic.recordRun("nightly", false);
+        for (int night = 0; night < 10; night++) {
+            one("b1").traffic.recordRun("nightly", TimeUnit.MINUTES.toNanos(10), false);
+        }
         IntStream.range(0, 20).forEach(call -> one("b1").traffic.recordResponse("GET /export", 10_000_000, 200));
         assertThat(result(service.switchTo("b1", plan("green"))).comparison())
                 .contains("did not run: job nightly, GET /export");

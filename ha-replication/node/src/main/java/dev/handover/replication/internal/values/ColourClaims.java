@@ -33,7 +33,7 @@ public final class ColourClaims {
 
         void declare(String job);
 
-        void record(String job, boolean failed);
+        void record(String job, long nanos, boolean failed);
     }
 
     /** The part of one service, until it is closed. */
@@ -115,8 +115,8 @@ public final class ColourClaims {
         reportsOf(job).ifPresent(reports -> reports.declare(job.value()));
     }
 
-    public void recordRun(GroupId job, boolean failed) {
-        reportsOf(job).ifPresent(reports -> reports.record(job.value(), failed));
+    public void recordRun(GroupId job, long nanos, boolean failed) {
+        reportsOf(job).ifPresent(reports -> reports.record(job.value(), nanos, failed));
     }
 
     private Optional<RunReports> reportsOf(GroupId job) {

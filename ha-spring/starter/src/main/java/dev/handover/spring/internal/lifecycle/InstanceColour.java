@@ -72,10 +72,10 @@ public final class InstanceColour implements SmartInitializingSingleton {
         known.thenRun(() -> Optional.ofNullable(monitor).ifPresent(present -> present.declareJob(job)));
     }
 
-    public void recordRun(String job, boolean failed) {
+    public void recordRun(String job, long nanos, boolean failed) {
         TrafficMonitor present = monitor;
         if (present != null) {
-            present.recordRun(job, failed);
+            present.recordRun(job, nanos, failed);
         }
     }
 

@@ -163,7 +163,7 @@ final class LeaderCall {
         }
         if (admission instanceof Job.Run run) {
             admitted = run;
-            run.whenTimedOut(() -> report(true));
+            run.whenTimedOut(() -> report(run, true));
         }
         return admitted;
     }
@@ -189,14 +189,14 @@ final class LeaderCall {
     RunResult.Outcome finish(Job.Run run, @Nullable Throwable failure) {
         RunResult.Outcome outcome = run.end(failure, Job.Disturbance.of(isInterrupted(), wasAskedToEnd));
         if (outcome == RunResult.Outcome.SUCCEEDED || outcome == RunResult.Outcome.FAILED) {
-            report(outcome.isFailure());
+            report(run, outcome.isFailure());
         }
         return outcome;
     }
 
-    private void report(boolean failed) {
+    private void report(Job.Run run, boolean failed) {
         if (target.caller() != Caller.HTTP) { // a request is recorded by its route
-            colour.recordRun(label(), failed);
+            colour.recordRun(label(), run.nanos(), failed);
         }
     }
 
