@@ -318,7 +318,7 @@ final class CommandCatalog {
                                             "--deploy",
                                             "COMMAND",
                                             "calls it with the idle colour or that of --to, and tries what it starts;"
- + " implies --wait"),
+                                                    + " implies --wait"),
                                     of("--to", "COLOUR", "begins a switch to this colour"),
                                     flag(
                                             "--new",

@@ -60,11 +60,9 @@ final class StoredSwitch {
 
     static StoredSwitch read(ConfigurationStore store, String service) throws IOException {
         return new StoredSwitch(Store.answer(store.records().read("blue-green:" + service), store)
-                .orElseThrow(
-                        () -> new IOException(
-                                "there is no blue-green service " + service
-                                        + "; check --service, and that the instances have a colour."
- + " Deploy the first version with --deploy and --to"))
+                .orElseThrow(() -> new IOException("there is no blue-green service " + service
+                        + "; check --service, and that the instances have a colour."
+                        + " Deploy the first version with --deploy and --to"))
                 .content());
     }
 

@@ -298,8 +298,8 @@ final class JobCluster implements AutoCloseable {
         void schedule(Method method) {
             Job job = jobs.get(method);
             JobPlan plan = new JobPlan(method.name(), method.declaration(), method.schedule(), method.catchUp());
-            Consumer<Tick> work =
-                    tick -> new TaskCall(job, tick, (nanos, failed) -> {}).make((same, leading) -> method.run(this, tick), null);
+            Consumer<Tick> work = tick -> new TaskCall(job, tick, (nanos, failed) -> {})
+                    .make((same, leading) -> method.run(this, tick), null);
             schedules.put(
                     method,
                     engine.schedule(job, plan, new JobRunner(work, this::after, store, process.nanoTime(), () -> {})));

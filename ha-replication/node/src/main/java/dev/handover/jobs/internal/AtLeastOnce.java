@@ -60,7 +60,9 @@ record AtLeastOnce(Job job, JobPlan plan, Duration window) implements RunPolicy 
         boolean isLate = isLate(progress.position(), now);
         if (!isLate && progress.attempt() < MOST_ATTEMPTS) {
             Instant latest = now.plus(pause(progress.attempt())); // the last leader's clock may have been ahead
-            return retry.isAfter(latest) && progress.attempt() > 0 ? progress.attempted(progress.attempt(), latest) : progress;
+            return retry.isAfter(latest) && progress.attempt() > 0
+                    ? progress.attempted(progress.attempt(), latest)
+                    : progress;
         }
         String reason = "given up after " + progress.attempt() + " attempts"
                 + (isLate ? ", because it is more than " + JobPlan.text(window) + " late" : "");

@@ -37,7 +37,12 @@ public final class JobTimer implements Registration {
     private long dueNanos;
 
     /** @param whenLate called on the environment's timer if a check gets no thread; it must not block */
-    JobTimer(Runnable check, @Nullable Runnable whenLate, LongSupplier nanosToNextCheck, Alarms alarms, Environment environment) {
+    JobTimer(
+            Runnable check,
+            @Nullable Runnable whenLate,
+            LongSupplier nanosToNextCheck,
+            Alarms alarms,
+            Environment environment) {
         this.check = check;
         this.whenLate = whenLate;
         this.nanosToNextCheck = nanosToNextCheck;

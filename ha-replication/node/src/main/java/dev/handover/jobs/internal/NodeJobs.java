@@ -100,7 +100,8 @@ public final class NodeJobs implements JobPort.Attachment {
             colours.declareJob(group);
             Job job = new Job(plan.key(), name.leadership, true, timeLimit);
             JobRunner runner = new JobRunner(
-                    tick -> new TaskCall(job, tick, (nanos, failed) -> colours.recordRun(group, nanos, failed)).make(task, loader),
+                    tick -> new TaskCall(job, tick, (nanos, failed) -> colours.recordRun(group, nanos, failed))
+                            .make(task, loader),
                     (nanos, check) -> after(nanos, job, check),
                     records,
                     environment.nanoTime(),

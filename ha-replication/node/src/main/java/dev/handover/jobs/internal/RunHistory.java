@@ -40,7 +40,8 @@ record RunHistory(long serial, List<RunResult> runs, int failures, LastRun last)
 
     boolean hasRunSince(Instant time) {
         return runs.stream()
-                .anyMatch(run -> run.outcome() != RunResult.Outcome.MISSED && !run.start().isBefore(time));
+                .anyMatch(run -> run.outcome() != RunResult.Outcome.MISSED
+                        && !run.start().isBefore(time));
     }
 
     /** Returns this history as a new leader continues it. */

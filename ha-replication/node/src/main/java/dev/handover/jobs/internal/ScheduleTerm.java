@@ -201,7 +201,10 @@ final class ScheduleTerm {
                     LOG.info("{}: today's run keeps its time of {}, because the new one is over", job.name(), old);
                     changed = progress.at(old).attempted(0, old);
                 }
-            } else if (old != null && moved != null && moved.isAfter(since) && job.history().hasRunSince(day.toInstant())) {
+            } else if (old != null
+                    && moved != null
+                    && moved.isAfter(since)
+                    && job.history().hasRunSince(day.toInstant())) {
                 LOG.info("{}: has run today, so its new time applies from tomorrow", job.name());
                 changed = changed.advanced(moved);
             }
@@ -256,7 +259,9 @@ final class ScheduleTerm {
     }
 
     private long aheadMillis() {
-        return plan.needsRecord() ? Duration.between(storeTime(), environment.now()).toMillis() : 0;
+        return plan.needsRecord()
+                ? Duration.between(storeTime(), environment.now()).toMillis()
+                : 0;
     }
 
     /** Returns the time by which runs are due. */

@@ -105,7 +105,8 @@ final class ScheduledRuns implements DueRuns {
         view = records == null ? null : new RecordView(records, names, environment, job::inherit);
         followed = new FollowedSchedule(job, plan, controls, view, uptime(), runner.skipped());
         boolean recordsWaits = plan.schedule() instanceof CronSchedule && !plan.isFrequent();
-        timer = new JobTimer(this::check, recordsWaits ? this::observe : null, this::nanosToNextCheck, runner.alarms(), environment);
+        timer = new JobTimer(
+                this::check, recordsWaits ? this::observe : null, this::nanosToNextCheck, runner.alarms(), environment);
     }
 
     // ---- questions

@@ -53,7 +53,8 @@ record TickGaps(JobLeadership leadership, JobControls controls, Duration uptime,
         if (!isRecorded && !controls.keepsRecords(leader)) {
             gaps.add(new Gap(
                     now.minus(leadership.ledFor()),
-                    "the last leader (" + leader + ") has kept no record of this job here, and may have done its work"));
+                    "the last leader (" + leader
+                            + ") has kept no record of this job here, and may have done its work"));
         }
         Instant restored = controls.storeRestored();
         if (restored != null && until != null) {

@@ -113,8 +113,8 @@ final class SignalCounters {
         List<Integer> cold = IntStream.range(0, early.size())
                 .mapToObj(stage -> cold(stage, early.size() - 1))
                 .toList();
-        Signals.Service service =
-                new Signals.Service(requests.baseline(now, active).variation(), outages.isFailing(), cold, outages.longestMillis(now), 0);
+        Signals.Service service = new Signals.Service(
+                requests.baseline(now, active).variation(), outages.isFailing(), cold, outages.longestMillis(now), 0);
         return new Signals(before, SignalHistory.MINUTE.toMillis(), Map.of(), List.of(), age, early, Map.of(), service);
     }
 

@@ -198,7 +198,9 @@ final class SignalGroup {
                 && !fresh.ignores(signal)
                 && before.latest().served() >= Variation.SEVERAL
                 && before.variation().slices() > 0
-                && (Signals.isJob(signal) ? before.variation().usualTail() > 0 : !before.variation().isLongPoll());
+                && (Signals.isJob(signal)
+                        ? before.variation().usualTail() > 0
+                        : !before.variation().isLongPoll());
     }
 
     private boolean isSlow(String signal, Slice slice) {
@@ -247,7 +249,9 @@ final class SignalGroup {
 
     private static String latencies(String signal, Variation of) {
         int scale = Signals.isJob(signal) ? Signals.JOB_SCALE : 1;
-        return "median up to " + TrafficSample.millis(TrafficSample.upperEdge(of.usualMedian()).multipliedBy(scale)) + " ms, 95% up to "
+        return "median up to "
+                + TrafficSample.millis(TrafficSample.upperEdge(of.usualMedian()).multipliedBy(scale))
+                + " ms, 95% up to "
                 + TrafficSample.millis(TrafficSample.upperEdge(of.usualTail()).multipliedBy(scale)) + " ms";
     }
 }

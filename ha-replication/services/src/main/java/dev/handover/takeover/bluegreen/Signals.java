@@ -74,7 +74,8 @@ record Signals(
      * @param longestOutageMillis the longest time in which all of them failed
      * @param outageMillis unlike the rest, of the present: for how long all requests have been failing
      */
-    record Service(Variation variation, boolean failing, List<Integer> cold, long longestOutageMillis, long outageMillis) {
+    record Service(
+            Variation variation, boolean failing, List<Integer> cold, long longestOutageMillis, long outageMillis) {
         static final Service NONE = new Service(Variation.UNKNOWN, false, List.of(), 0, 0);
 
         Service inOutage(long millis) {

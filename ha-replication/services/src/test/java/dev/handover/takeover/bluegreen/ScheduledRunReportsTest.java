@@ -47,7 +47,12 @@ class ScheduledRunReportsTest {
 
                 assertThat(traffic.baseline().before().get("job billing").latest())
                         .isEqualTo(new Outcomes(succeeded, 0, 0, failed));
-                assertThat(traffic.baseline().before().get("job billing").variation().usualTail() > 0)
+                assertThat(traffic.baseline()
+                                        .before()
+                                        .get("job billing")
+                                        .variation()
+                                        .usualTail()
+                                > 0)
                         .as("a success is timed")
                         .isEqualTo(succeeded > 0);
                 assertThat(JobBoard.of(node).job("billing").runs())

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.jobs.Jobs;
 import dev.handover.replication.HaNode;
-import dev.handover.testkit.internal.files.SimulatedDisk;
-import dev.handover.testkit.internal.network.SimulatedNetwork;
 import dev.handover.testkit.internal.SimulatedProcess;
 import dev.handover.testkit.internal.Simulator;
 import dev.handover.testkit.internal.database.SimulatedDatabase;
+import dev.handover.testkit.internal.files.SimulatedDisk;
+import dev.handover.testkit.internal.network.SimulatedNetwork;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;

@@ -78,10 +78,10 @@ class PlainCronTest {
                 "0 0/15 2 * * *",
                 "0 0 1-6 * * *",
                 "0 0 9 31W * *",
-"0 0 9 31W * FRI",
-"0 0 9 31W * FRI#5",
-"0 0 9 30W * FRI#5",
-"0 0 9 29W * FRI#4"
+                "0 0 9 31W * FRI",
+                "0 0 9 31W * FRI#5",
+                "0 0 9 30W * FRI#5",
+                "0 0 9 29W * FRI#4"
             })
     void shouldFollowTheClockAsSpringDoesHoweverItIsWritten(String expression) {
         ZoneId zone = ZoneId.of("Europe/Berlin");
