@@ -55,6 +55,11 @@ final class AdapterAccess extends SharedAccess {
     }
 
     @Override
+    public long bytesOf(SharedMap<String, ?> map) {
+        return bytesOf(map.codec().name());
+    }
+
+    @Override
     public void reserveFor(String prefix) {
         calls.reserve().keepFor(prefix);
     }

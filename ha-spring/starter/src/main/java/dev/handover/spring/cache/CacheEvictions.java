@@ -40,11 +40,9 @@ final class CacheEvictions {
     /** Beyond this many keys, the whole cache is cleared instead. */
     static final int MOST_PENDING = 10_000;
 
-    private static final String STAMPS = "handover.evictions";
-    /** Has room for about 7,000 stamps. */
-    private static final long STAMP_BYTES = 2 << 20;
+    static final int MOST_IN_A_COMMAND = 128;
 
-    private static final int MOST_IN_A_COMMAND = 128;
+    private static final String STAMPS = "handover.evictions";
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Environment environment;
@@ -55,6 +53,7 @@ final class CacheEvictions {
     /** The key of the stamp of {@link #clear}, with which the others begin. */
     private final String prefix;
 
+    private final StampTrimmer trimmer;
     private final KeyIndex index;
     private final EvictedKeys evictedKeys;
     private final FailureLog log;
@@ -75,7 +74,8 @@ final class CacheEvictions {
         this.shared = shared;
         this.map = map;
         access = SharedAccess.of(shared);
-        stamps = shared.cache(STAMPS, SharedCacheManager.BYTES, STAMP_BYTES);
+        stamps = shared.cache(STAMPS, SharedCacheManager.BYTES, StampTrimmer.MOST_BYTES);
+        trimmer = new StampTrimmer(shared, stamps);
         prefix = name + "/";
         index = new KeyIndex(access, map, stamps, prefix, codec);
         evictedKeys = new EvictedKeys(shared, prefix, codec);
@@ -199,6 +199,7 @@ final class CacheEvictions {
             if (!(key instanceof Key.Text known)) {
                 return remove(List.of(key));
             }
+            trimmer.trim();
             boolean existed = stampAndRemove(shared.transaction(), known)
                     .ifPresent(map, known.text())
                     .commit();
@@ -287,6 +288,7 @@ final class CacheEvictions {
 
     private <T> void inBatches(List<T> all, Consumer<List<T>> command) {
         for (int from = 0; from < all.size(); from += MOST_IN_A_COMMAND) {
+            trimmer.trim();
             command.accept(all.subList(from, Math.min(all.size(), from + MOST_IN_A_COMMAND)));
         }
         access.awaitOwnChanges();

@@ -23,9 +23,12 @@ import org.slf4j.Logger;
  *
  * <p>A preview puts and evicts such keys under a text that cannot be traced to them. So each of these writes outdates
  * all earlier entries. Stamps are dropped oldest first, so an entry also needs an <em>anchor</em>: a stamp from before
- * it, which shows that no later one is missing.
+ * it, which shows that no later one of a preview is missing. {@link StampTrimmer} keeps it.
  */
 final class KeyIndex {
+    /** The end of an anchor's key. */
+    static final String ANCHOR = EntryFormat.OPAQUE + "anchor";
+
     private static final Logger LOG = Loggers.of(KeyIndex.class);
     private static final Comparator<Slot> OLDEST_FIRST =
             Comparator.comparingLong(Slot::version).thenComparing(Slot::name);
@@ -64,7 +67,12 @@ final class KeyIndex {
 
     /** Returns the key of the anchor among the stamps. */
     String anchor() {
-        return stampPrefix + EntryFormat.OPAQUE + "anchor";
+        return stampPrefix + ANCHOR;
+    }
+
+    /** Returns the prefix of the stamps that an anchor vouches for. */
+    static String prefixOf(String anchor) {
+        return anchor.substring(0, anchor.length() - ANCHOR.length());
     }
 
     /** Returns the name of the key's entry; null if it has none, or several after concurrent puts. */

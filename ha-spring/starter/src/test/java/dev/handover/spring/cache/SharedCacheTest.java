@@ -401,6 +401,31 @@ class SharedCacheTest {
         }
     }
 
+    /** Writes more stamps than their cache holds. */
+    private void evictMany(Cache evicting) {
+        IntStream.range(0, 9_000).forEach(id -> evicting.evict(id + "x".repeat(180)));
+    }
+
+    @Test
+    void shouldKeepEntriesWhileAnotherCacheEvictsUnlessAPreviewHasEvictedThem() throws Exception {
+        Cache outdated = manager("node-3").getCache("outdated");
+        cache.put(new Pair(1, 2), "kept");
+        outdated.put(new Pair(1, 2), "evicted");
+        SharedState preview = SharedState.of(cluster.log("node-1"), cluster.stateMachine("node-1"));
+        preview.cache("handover.evictions", SharedCacheManager.BYTES, 2 << 20)
+                .put("outdated/guessed", new byte[Long.BYTES]);
+
+        evictMany(manager("node-3").getCache("imports"));
+        settle();
+
+        SharedCacheManager restarted = manager("node-1");
+        for (Cache reader : List.of(cache, other, restarted.getCache("c"))) {
+            assertThat(reader.get(new Pair(1, 2), String.class)).isEqualTo("kept");
+        }
+        assertThat(outdated.get(new Pair(1, 2))).isNull();
+        assertThat(restarted.getCache("outdated").get(new Pair(1, 2))).isNull();
+    }
+
     @Test
     void shouldNeverWaitOnAnEventLoop() throws Exception {
         List.of(1, 2).forEach(key -> cache.put(key, "older"));

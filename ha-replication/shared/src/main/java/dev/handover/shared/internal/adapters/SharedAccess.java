@@ -42,6 +42,9 @@ public abstract class SharedAccess {
     /** Returns the size of a map in this instance's copy. */
     public abstract long bytesOf(String map);
 
+    /** Does the same for a map or a cache. */
+    public abstract long bytesOf(SharedMap<String, ?> map);
+
     /** Keeps the last part of the room for the maps whose names begin with this, in all writes of this instance. */
     public abstract void reserveFor(String prefix);
 

@@ -1,0 +1,97 @@
+package dev.handover.spring.cache;
+
+import dev.handover.logging.Loggers;
+import dev.handover.shared.SharedMap;
+import dev.handover.shared.SharedState;
+import dev.handover.shared.SharedTransaction;
+import dev.handover.shared.internal.adapters.SharedAccess;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+
+/**
+ * Removes the oldest stamps of all caches before the cache of stamps is full. A full one would also drop the anchors of
+ * {@link KeyIndex}, so that the evictions of one cache would empty the others. Any thread.
+ *
+ * <p>An anchor shows that no later stamp of a preview is missing. So it is removed together with such a stamp.
+ */
+final class StampTrimmer {
+    /** The size of the cache of stamps. It has room for those that arrive during a removal. */
+    static final long MOST_BYTES = 4 << 20;
+
+    private static final Logger LOG = Loggers.of(StampTrimmer.class);
+
+    /** Has room for about 7,000 stamps. */
+    private static final long KEPT_BYTES = 2 << 20;
+
+    private static final long TRIMMED_FROM_BYTES = KEPT_BYTES + (512 << 10);
+    /** Further anchors count as stamps, so that they cannot take all the room. */
+    private static final int MOST_ANCHORS = 1000;
+
+    private record Stamp(String name, byte[] value, long version) {}
+
+    private final SharedState shared;
+    private final SharedAccess access;
+    private final SharedMap<String, byte[]> stamps;
+    private final AtomicBoolean isTrimming = new AtomicBoolean();
+
+    StampTrimmer(SharedState shared, SharedMap<String, byte[]> stamps) {
+        this.shared = shared;
+        this.stamps = stamps;
+        access = SharedAccess.of(shared);
+    }
+
+    /** Begins a removal if one is due. Never waits for the group. */
+    void trim() {
+        long bytes = access.bytesOf(stamps);
+        if (bytes > TRIMMED_FROM_BYTES && isTrimming.compareAndSet(false, true)) {
+            List<CompletableFuture<Boolean>> commits = new ArrayList<>();
+            try {
+                removals(bytes).forEach(removal -> commits.add(removal.commitAsync()));
+            } finally {
+                CompletableFuture.allOf(commits.toArray(CompletableFuture<?>[]::new))
+                        .whenComplete((done, failure) -> {
+                            isTrimming.set(false);
+                            if (failure != null) {
+                                LOG.debug("Old stamps stay until the next eviction", failure);
+                            }
+                        });
+            }
+        }
+    }
+
+    /** Each removal fails if one of its keys was evicted again, or if another instance was faster. */
+    private List<SharedTransaction> removals(long bytes) {
+        List<Stamp> all = new ArrayList<>();
+        access.follow(
+                        stamps,
+                        (name, value, version) -> all.add(new Stamp(name, Objects.requireNonNull(value), version)))
+                .run();
+        all.sort(Comparator.comparingLong(Stamp::version));
+
+        List<String> anchors = new ArrayList<>();
+        List<SharedTransaction> removals = new ArrayList<>();
+        int removed = 0;
+        for (Stamp stamp : all.subList(0, (int) (all.size() * (bytes - KEPT_BYTES) / bytes))) {
+            if (stamp.name.endsWith(KeyIndex.ANCHOR) && anchors.size() < MOST_ANCHORS) {
+                anchors.add(stamp.name);
+                continue;
+            }
+            if (removed++ % CacheEvictions.MOST_IN_A_COMMAND == 0) {
+                removals.add(shared.transaction());
+            }
+            SharedTransaction removal = removals.get(removals.size() - 1);
+            removal.ifEquals(stamps, stamp.name, stamp.value).remove(stamps, stamp.name);
+            if (CacheEvictions.isOfPreview(stamp.value)) {
+                anchors.stream()
+                        .filter(anchor -> stamp.name.startsWith(KeyIndex.prefixOf(anchor)))
+                        .forEach(anchor -> removal.remove(stamps, anchor));
+            }
+        }
+        return removals;
+    }
+}
