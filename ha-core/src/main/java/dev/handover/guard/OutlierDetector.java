@@ -1,5 +1,6 @@
 package dev.handover.guard;
 
+import dev.handover.logging.internal.Passwords;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -309,7 +310,7 @@ final class OutlierDetector {
         member.probing = false;
         member.until = time.nanos() + nanos;
         member.forget();
-        return new EndpointChange(group, names.get(endpoint), true, Duration.ofNanos(nanos), reason);
+        return new EndpointChange(group, names.get(endpoint), true, Duration.ofNanos(nanos), Passwords.masked(reason));
     }
 
     /**

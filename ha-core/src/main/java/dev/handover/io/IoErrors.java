@@ -1,5 +1,6 @@
 package dev.handover.io;
 
+import dev.handover.logging.internal.Passwords;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -35,14 +36,14 @@ public final class IoErrors {
 
     /**
      * Returns the reason, with the file if the exception names one, such as {@code /var/lib/orders: permission denied}.
-     * One line; never empty.
+     * One line; never empty. Passwords are masked.
      */
     public static String reason(@Nullable Throwable failure) {
         Throwable cause = unwrapped(failure);
         if (cause == null) {
             return "unknown reason";
         }
-        String reason = cause instanceof FileSystemException file ? ofFile(file) : ofOther(cause);
+        String reason = Passwords.masked(cause instanceof FileSystemException file ? ofFile(file) : ofOther(cause));
         if (!isOutOfFiles(cause)) {
             return reason;
         }

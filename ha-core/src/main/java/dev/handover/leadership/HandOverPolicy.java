@@ -2,6 +2,7 @@ package dev.handover.leadership;
 
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Passwords;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -81,7 +82,7 @@ final class HandOverPolicy {
     private static String describe(Throwable failure) {
         String text;
         try {
-            text = failure.toString();
+            text = Passwords.masked(failure.toString());
         } catch (RuntimeException | Error e) {
             text = failure.getClass().getName();
         }

@@ -187,7 +187,7 @@ class EndpointGroupTest {
 
     @Test
     void shouldLeaveOutLongerEachTimeAndProbeWithOneCall() {
-        b.failure = new IOException("down");
+        b.failure = new IOException("down: /?token=tea");
         EndpointGroup<Fake> group = group(g -> g.outlierEjection(new OutlierEjection(
                         5, 0.5, 20, Duration.ofSeconds(10), 3, Duration.ofSeconds(1), Duration.ofSeconds(4), 0.5)))
                 .idempotent();
@@ -201,7 +201,7 @@ class EndpointGroupTest {
         assertThat(changes)
                 .extracting(change -> change.leftOutFor().toSeconds())
                 .containsExactly(1L, 2L, 4L, 4L, 4L);
-        assertThat(changes.get(0).reason()).contains("5 errors in a row").contains("down");
+        assertThat(changes.get(0).reason()).contains("5 errors in a row").endsWith("down: /?token=***");
         assertThat(group.endpoints().get(1).probedIn()).isBetween(Duration.ofSeconds(3), Duration.ofSeconds(4));
         b.failure = null;
         time.advance(Duration.ofSeconds(5));

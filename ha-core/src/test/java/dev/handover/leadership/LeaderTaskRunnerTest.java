@@ -74,13 +74,12 @@ class LeaderTaskRunnerTest {
                 source,
                 leading -> {
                     runs.incrementAndGet();
-                    throw new IllegalStateException("no database");
+                    throw new IllegalStateException("pwd=tea");
                 },
                 3)) {
             source.lead(7);
             assertThat(source.offers.poll(20, TimeUnit.SECONDS))
-                    .isEqualTo(
-                            "its task failed 3 times in a row, last with java.lang.IllegalStateException: no database");
+                    .isEqualTo("its task failed 3 times in a row, last with java.lang.IllegalStateException: pwd=***");
             assertThat(runs).hasValue(3);
             source.tell(new Leadership.Following("b", 8));
             source.lead(9); // the other one had no success either

@@ -3,6 +3,7 @@ package dev.handover.netty.ops;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.handover.HandoverException;
+import dev.handover.logging.internal.Passwords;
 import dev.handover.ops.OpsAccess;
 import dev.handover.ops.OpsHealth;
 import dev.handover.ops.OpsModel;
@@ -257,7 +258,7 @@ final class OpsRoutes {
                             "unknown after " + ACTION_SECONDS + " s; the timeline shows whether it was done")
                     .withOutcome(UNKNOWN);
         }
-        String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
+        String reason = Passwords.masked(cause.getMessage() == null ? cause.toString() : cause.getMessage());
         if (cause instanceof IllegalArgumentException) {
             return OpsAnswer.text(HttpResponseStatus.BAD_REQUEST, reason).withOutcome(REFUSED);
         }

@@ -1,5 +1,6 @@
 package dev.handover.continuity;
 
+import dev.handover.logging.internal.Passwords;
 import java.util.List;
 import java.util.Locale;
 
@@ -12,8 +13,9 @@ import java.util.Locale;
  */
 public record Dependency(Kind kind, String name, boolean critical, State state, String detail, List<String> stops) {
 
-    /** Sorts what stops, and removes duplicates. */
+    /** Sorts what stops, removes duplicates, and masks passwords in the detail. */
     public Dependency {
+        detail = Passwords.masked(detail);
         stops = stops.stream().sorted().distinct().toList();
     }
 

@@ -8,6 +8,7 @@ import dev.handover.TransferRefusedException;
 import dev.handover.internal.ApplicationFutures;
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Passwords;
 import dev.handover.ops.internal.overview.ActionLog;
 import dev.handover.ops.internal.overview.Row;
 import dev.handover.replication.HaNode;
@@ -248,6 +249,6 @@ final class ActionRouter {
 
     private static String reason(Throwable failure) {
         Throwable cause = RegisterGroups.cause(failure);
-        return Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+        return Passwords.masked(Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
     }
 }

@@ -8,6 +8,7 @@ import dev.handover.internal.ApplicationFutures;
 import dev.handover.internal.Environment;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
+import dev.handover.logging.internal.Passwords;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
@@ -376,6 +377,7 @@ public final class OpsHealth {
         if (cause instanceof TimeoutException) {
             return "no answer in time";
         }
-        return cause instanceof HandoverException ? String.valueOf(cause.getMessage()) : String.valueOf(cause);
+        return Passwords.masked(
+                cause instanceof HandoverException ? String.valueOf(cause.getMessage()) : String.valueOf(cause));
     }
 }

@@ -32,6 +32,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -79,6 +80,24 @@ class OpsModelTest {
             assertThat(get(each.health().live())).matches(Answer::ok);
         }
         assertThatThrownBy(() -> a.health().inSync("g", Duration.ZERO)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void shouldMaskPasswordsInTextsOfTheApplication() throws Exception {
+        OpsModel model = model(cluster.startInSync("a").get(0));
+        model.report(OpsLevel.WARN, "import", "prices", "ftp://ada:hunter2@prices failed", null);
+        model.items(() -> List.of(new OpsItem("feeds", "tea", OpsLevel.BAD, "pwd=hunter2", new TreeMap<>())));
+        model.action(
+                new OpsAction("reload", "prices", List.of(), ""),
+                target -> CompletableFuture.failedFuture(new IllegalStateException("password=hunter2 is wrong")));
+        assertThatThrownBy(
+                        () -> model.perform("reload", "prices", null, "prices").get(10, TimeUnit.SECONDS))
+                .hasMessageContaining("is wrong");
+
+        Await.until("the page has all", () -> Stream.of("ada:***@prices", "State: pwd=***", "password=*** is wrong")
+                .allMatch(Await.get(model.currentSnapshot()).toJson()::contains));
+        assertThat(model.snapshot().toJson()).doesNotContain("hunter2");
+        assertThat(model.snapshot().verdict().problems().toString()).doesNotContain("hunter2");
     }
 
     @Test

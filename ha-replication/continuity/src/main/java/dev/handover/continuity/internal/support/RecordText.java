@@ -1,5 +1,6 @@
 package dev.handover.continuity.internal.support;
 
+import dev.handover.logging.internal.Passwords;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -12,7 +13,8 @@ public final class RecordText {
     private RecordText() {}
 
     /** Returns the text, cut off at the maximum length. */
-    public static String shortened(String text) {
+    public static String shortened(String whole) {
+        String text = Passwords.masked(whole);
         return text.length() <= MAX_TEXT ? text : text.substring(0, MAX_TEXT - 1) + "…";
     }
 

@@ -252,14 +252,14 @@ class ActionRunnerTest {
     @Test
     void shouldRecordAFailureAndNotRepeatIt() throws Exception {
         a.addWithoutThread(Kind.BREAKER, "recycle", false, trouble -> {
-            throw new AssertionError("no pool");
+            throw new AssertionError("no pool for pwd=tea");
         });
         open(breaker(A, "db"));
         look(a);
         assertThat(a.known().reports())
                 .singleElement()
                 .asString()
-                .endsWith("on node a: failed, it threw java.lang.AssertionError: no pool");
+                .endsWith("on node a: failed, it threw java.lang.AssertionError: no pool for pwd=***");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.handover.ops.internal.verdict;
 
 import dev.handover.NodeId;
+import dev.handover.logging.internal.Passwords;
 
 /**
  * Something wrong that one node has seen.
@@ -9,6 +10,11 @@ import dev.handover.NodeId;
  * @param epoch the group's epoch at that time, if the next one outdates the finding; otherwise 0
  */
 public record Finding(Kind kind, NodeId node, String subject, String text, String remedy, long epoch) {
+    /** Masks passwords, because a finding is stored in its node's profile. */
+    public Finding {
+        subject = Passwords.masked(subject);
+        text = Passwords.masked(text);
+    }
 
     /** Creates a finding without a remedy of its own, which no epoch outdates. */
     public Finding(Kind kind, NodeId node, String subject, String text) {

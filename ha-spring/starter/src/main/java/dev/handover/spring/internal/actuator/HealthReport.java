@@ -1,5 +1,6 @@
 package dev.handover.spring.internal.actuator;
 
+import dev.handover.logging.internal.Passwords;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -24,7 +25,7 @@ public record HealthReport(Status status, Map<String, Object> details) {
 
     HealthReport with(String key, Object detail) {
         Map<String, Object> more = new LinkedHashMap<>(details);
-        more.put(key, detail);
+        more.put(key, detail instanceof String text ? Passwords.masked(text) : detail);
         return new HealthReport(status, Collections.unmodifiableMap(more));
     }
 }
