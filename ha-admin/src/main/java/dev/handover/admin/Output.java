@@ -1,5 +1,6 @@
 package dev.handover.admin;
 
+import dev.handover.logging.internal.Passwords;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -73,7 +74,7 @@ final class Output {
 
     /** Prints a remark for people. */
     void say(String remark) {
-        err.println(Text.visible(remark));
+        err.println(Text.visible(Passwords.masked(remark)));
     }
 
     /** Prints a remark about a problem for people. The answer contains the problem as well. */
@@ -85,7 +86,7 @@ final class Output {
     void fail(ExitCode code, String message) {
         if (json) {
             print(new CommandResult()
-                    .with("error", message)
+                    .with("error", Passwords.masked(message))
                     .with("kind", code.name().toLowerCase(Locale.ROOT))
                     .with("exitCode", code.number()));
         }

@@ -167,7 +167,7 @@ class OutcomesTest {
             @Override
             public byte[] apply(Command command) {
                 if (cluster.running.isEmpty() && text(command.payload()).equals("poison")) {
-                    throw new IllegalStateException("disliked");
+                    throw new IllegalStateException("disliked, pwd=tea");
                 }
                 return super.apply(command);
             }
@@ -185,7 +185,7 @@ class OutcomesTest {
                     .isInstanceOf(ReplicaFaultedException.class);
             Await.until("the fault is an event", () -> alone.events().stream()
                     .anyMatch(e ->
-                            e instanceof HaEvent.ReplicaFaulted f && f.reason().contains("disliked")));
+                            e instanceof HaEvent.ReplicaFaulted f && f.reason().contains("disliked, pwd=***")));
         } finally {
             alone.node().close();
         }

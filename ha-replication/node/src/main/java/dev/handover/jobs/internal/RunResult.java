@@ -1,5 +1,6 @@
 package dev.handover.jobs.internal;
 
+import dev.handover.logging.internal.Passwords;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,7 +43,7 @@ public record RunResult(
     public RunResult {
         instance = RecordText.firstLine(instance);
         version = RecordText.firstLine(version);
-        error = RecordText.firstLine(error);
+        error = RecordText.firstLine(Passwords.masked(error));
     }
 
     /** Returns the first lines of an exception and of its root cause. */
@@ -52,7 +53,7 @@ public record RunResult(
                     .limit(MOST_CAUSES)
                     .dropWhile(e -> (e instanceof CompletionException || e instanceof UndeclaredThrowableException)
                             && e.getCause() != null)
-                    .map(e -> RecordText.firstLine(e.toString()))
+                    .map(e -> RecordText.firstLine(Passwords.masked(e.toString())))
                     .toList();
             String root = lines.get(lines.size() - 1);
             return lines.get(0).contains(root) ? lines.get(0) : lines.get(0) + ", caused by " + root;

@@ -1,5 +1,6 @@
 package dev.handover.takeover.bluegreen;
 
+import dev.handover.logging.internal.Passwords;
 import dev.handover.replication.internal.values.ReleaseView;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Finding;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Verdict;
@@ -33,7 +34,7 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
         try {
             whole = wholeService(old, fresh, baked);
         } catch (RuntimeException e) {
-            whole = new Finding(Verdict.UNDECIDED, "the analysis threw " + e);
+            whole = new Finding(Verdict.UNDECIDED, Passwords.masked("the analysis threw " + e));
         }
         Finding parts = new SignalAnalysis(old, fresh, analysis).judge(current.plan(), baked, reported());
         if (parts.verdict() == Verdict.FAIL) {

@@ -2,6 +2,7 @@ package dev.handover.takeover.bluegreen;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.logging.internal.Passwords;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -57,7 +58,7 @@ record InstanceReport(
         }
 
         static Task failed(String why) {
-            return new Task(State.FAILED, why);
+            return new Task(State.FAILED, Passwords.masked(why));
         }
 
         boolean isDone() {

@@ -6,6 +6,7 @@ import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.VersionedRecord;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Passwords;
 import dev.handover.takeover.internal.SwitchRequest;
 import dev.handover.takeover.internal.SwitchRequest.State;
 import java.time.Duration;
@@ -122,7 +123,8 @@ final class OperatorRequests {
     private static byte[] failed(SwitchRequest request, Throwable failure) {
         Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
         boolean refused = cause instanceof SwitchRefusedException || cause instanceof IllegalArgumentException;
-        return request.encode(refused ? State.REFUSED : State.FAILED, String.valueOf(cause.getMessage()));
+        return request.encode(
+                refused ? State.REFUSED : State.FAILED, Passwords.masked(String.valueOf(cause.getMessage())));
     }
 
     private void store(int expected, byte[] content, IntConsumer stored) {

@@ -61,11 +61,11 @@ class BlueGreenTest {
         service.startAll("b1", "g1");
         One green = service.instances.get("g1");
         green.warmUp = () -> {
-            throw new IllegalStateException("no cache");
+            throw new IllegalStateException("no cache at redis://:tea@cache");
         };
         SwitchResult thrown = result(service.switchTo("b1", plan("green")));
         assertThat(thrown.outcome()).isEqualTo(ABORTED);
-        assertThat(thrown.reason()).contains("g1: the warm-up threw").contains("no cache");
+        assertThat(thrown.reason()).contains("g1: the warm-up threw").contains("no cache at redis://:***@cache");
 
         CountDownLatch interrupted = new CountDownLatch(1);
         green.warmUp = () -> {

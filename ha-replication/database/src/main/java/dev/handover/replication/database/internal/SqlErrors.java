@@ -1,16 +1,14 @@
 package dev.handover.replication.database.internal;
 
+import dev.handover.logging.internal.Passwords;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /** Turns the errors of drivers and pools into {@link DatabaseException}s. */
 public final class SqlErrors {
     private static final int MOST_CAUSES = 10;
-    private static final Pattern PASSWORD = Pattern.compile("(?i)(password\\d?|pwd)=[^&;\\s]*");
-    private static final Pattern USER_INFO = Pattern.compile("(//[^/:@\\s]*):[^@\\s]*@");
 
     private static final Set<String> NO_TABLE = Set.of("42P01", "42S02", "42S03", "42S04");
     /** A duplicate key, a serialization failure, a deadlock, and H2's concurrent update. */
@@ -175,7 +173,6 @@ public final class SqlErrors {
                 text.append(i == 0 ? "" : ": ").append(message);
             }
         }
-        String hidden = PASSWORD.matcher(text).replaceAll("$1=***");
-        return USER_INFO.matcher(hidden).replaceAll("$1:***@").replaceAll("\\s+", " ");
+        return Passwords.masked(text.toString()).replaceAll("\\s+", " ");
     }
 }

@@ -7,6 +7,7 @@ import dev.handover.Redundancy;
 import dev.handover.ReplicaId;
 import dev.handover.TransferRefusedException;
 import dev.handover.event.HaEvent.TransferStep;
+import dev.handover.logging.internal.Passwords;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.SiteStatus;
 import dev.handover.replication.TransferResult;
@@ -227,7 +228,7 @@ final class AdminRequests {
     private static String reason(Throwable thrown) {
         Throwable cause = cause(thrown);
         @Nullable String message = cause.getMessage();
-        return message == null ? cause.toString() : message.replaceAll("[\\r\\n]+", " ");
+        return Passwords.masked(message == null ? cause.toString() : message.replaceAll("[\\r\\n]+", " "));
     }
 
     private void refuse(Envelope to, AdminRequest request, String why) {

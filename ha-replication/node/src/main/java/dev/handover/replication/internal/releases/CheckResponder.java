@@ -3,6 +3,7 @@ package dev.handover.replication.internal.releases;
 import dev.handover.CommandRejectedException;
 import dev.handover.NodeId;
 import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Passwords;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.releases.CheckMessage.Question;
@@ -118,7 +119,7 @@ public final class CheckResponder {
             } catch (Throwable e) { // a missing class, for example, would stop the replica as well
                 String reason = e instanceof CommandRejectedException ? String.valueOf(e.getMessage()) : e.toString();
                 int fitting = host.maxMessageBytes() / commands.size() / MAX_BYTES_PER_CHAR;
-                refusals.put(i, CheckMessage.cut(reason, Math.min(MAX_REASON_CHARS, fitting)));
+                refusals.put(i, CheckMessage.cut(Passwords.masked(reason), Math.min(MAX_REASON_CHARS, fitting)));
             }
         }
         return refusals;

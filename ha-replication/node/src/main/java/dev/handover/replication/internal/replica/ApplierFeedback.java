@@ -3,6 +3,7 @@ package dev.handover.replication.internal.replica;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Passwords;
 import dev.handover.replication.internal.UndecodableCommand;
 import dev.handover.replication.internal.requests.CoreSteps;
 import dev.handover.replication.internal.state.GroupApplier;
@@ -56,7 +57,8 @@ final class ApplierFeedback implements GroupApplier.Owner {
     }
 
     @Override
-    public void applicationFailed(String reason, Throwable cause) {
+    public void applicationFailed(String text, Throwable cause) {
+        String reason = Passwords.masked(text);
         LOG.warn("{} {}", replica.label(), reason, cause);
         SnapshotPosition entry = replica.appliedState().failedOn();
         if (entry != null && cause.getCause() instanceof UndecodableCommand) {

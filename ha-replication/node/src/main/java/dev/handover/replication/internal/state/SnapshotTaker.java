@@ -5,6 +5,7 @@ import dev.handover.OutcomeUnknownException;
 import dev.handover.ReplicaClosedException;
 import dev.handover.event.HaEvent.SnapshotStep;
 import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Passwords;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.StateSnapshot;
 import dev.handover.replication.internal.context.ReplicaContext;
@@ -215,7 +216,8 @@ public final class SnapshotTaker {
                 SnapshotStep.TAKING_FAILED,
                 position.index(),
                 0,
-                e + ". The log is kept, and the next one is tried after as much log or time as usual");
+                Passwords.masked(e.toString())
+                        + ". The log is kept, and the next one is tried after as much log or time as usual");
         askers.forEach(asker -> asker.completeExceptionally(e));
     }
 

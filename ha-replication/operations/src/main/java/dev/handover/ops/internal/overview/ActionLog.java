@@ -4,6 +4,7 @@ import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
 import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Passwords;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -28,7 +29,8 @@ public record ActionLog(RecordStore records) {
         return Changes.change(at, done ? "ok" : "warn", "operator", cut(text)).with("user", cut(user));
     }
 
-    private static String cut(String text) {
+    private static String cut(String whole) {
+        String text = Passwords.masked(whole);
         return text.length() > MAX_TEXT ? text.substring(0, MAX_TEXT) + "…" : text;
     }
 
