@@ -45,6 +45,7 @@ final class VerdictText {
     static CommandResult fields(OpsVerdict verdict) {
         return new CommandResult()
                 .with("state", verdict.state().id())
+                .with("reason", verdict.reason())
                 .with("summary", verdict.summary())
                 .with(
                         "problems",

@@ -43,14 +43,16 @@ class ClusterVerdictTest {
         Status[] two = {replica("a", "LEADER", null), replica("b", "FOLLOWER", null)};
         assertThat(verdict(List.of(), two).headline()).isEqualTo("Healthy. Group g serves. Both nodes are up.");
         assertThat(VerdictText.lines(verdict(List.of(NodeId.of("c")), two)))
-                .containsSubsequence("Warning. Group g serves. 2 of 3 nodes are up.", "warning: Node c is missing");
+                .containsSubsequence(
+                        "Warning. Node c is missing. Group g serves. 2 of 3 nodes are up.",
+                        "warning: Node c is missing");
     }
 
     @Test
     void shouldNotGuessWhatASilentLeaderDoes() {
         assertThat(VerdictText.lines(verdict(List.of(), replica("a", "", "time\nout"), replica("b", "FOLLOWER", null))))
                 .containsSubsequence(
-                        "Unknown. Group g is not known to serve. 1 of 2 nodes is up.",
+                        "Unknown. Node a does not answer ha-admin. Group g is not known to serve. 1 of 2 nodes is up.",
                         "unknown: Node a does not answer ha-admin",
                         "  time\\nout.");
     }

@@ -91,7 +91,10 @@ class StatusCommandTest {
             assertThat(all.code()).isEqualTo(Admin.PROBLEMS);
             assertThat(all.out())
                     .contains("problems: ", "nobody is known to lead: a ")
-                    .contains("Down. Group g does not serve.", "down: Node a is missing\n  Group g has no leader.");
+                    .contains(
+                            "Down. Node a is missing",
+                            "Group g does not serve.",
+                            "down: Node a is missing\n  Group g has no leader.");
         }
     }
 
@@ -181,7 +184,8 @@ class StatusCommandTest {
         zooKeeper.close();
         Ran away = Ran.command("", "status", "--zookeeper", connectString);
         assertThat(away.code()).isEqualTo(Admin.FAILED);
-        assertThat(away.out()).startsWith("Unknown. No group is known to serve.");
+        assertThat(away.out())
+                .startsWith("Unknown. ha-admin does not reach the configuration store. No group is known to serve.");
         assertThat(away.err())
                 .contains("ZooKeeper did not answer", "a group commits only while its leader and the followers");
     }

@@ -141,9 +141,9 @@ final class NodeFindings {
                 } else {
                     add(
                             level,
-                            "Service " + name + " is changing",
+                            "The switch of service " + name + " is being rolled back",
                             "",
-                            "Wait. A new version that is worse is rolled back.");
+                            "Wait until it has ended. The timeline has the reason.");
                 }
             }
             case "drills" -> {

@@ -55,7 +55,8 @@ record OpsBlueGreen(BlueGreen service, Function<String, SwitchPlan> plans) imple
         }
         String live = status.live() == null ? "not known yet" : status.live() + " is live";
         String state = open ? live + ", " + status.step() + " to " + status.to() : live;
-        return new OpsItem("services", service.service(), open ? OpsLevel.WARN : OpsLevel.OK, state, figures, wayBack);
+        OpsLevel level = status.step() == SwitchStep.ROLL_BACK ? OpsLevel.WARN : OpsLevel.OK;
+        return new OpsItem("services", service.service(), level, state, figures, wayBack);
     }
 
     @Override

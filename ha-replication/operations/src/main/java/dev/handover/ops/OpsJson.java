@@ -1,11 +1,15 @@
 package dev.handover.ops;
 
+import dev.handover.logging.internal.Passwords;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a snapshot as JSON (RFC 8259). Characters that are special in HTML or JavaScript are escaped. */
+/**
+ * Writes a snapshot as JSON (RFC 8259). Characters that are special in HTML or JavaScript are escaped. Passwords are
+ * masked, also in texts of the application and of earlier releases.
+ */
 final class OpsJson {
     private final StringBuilder out = new StringBuilder(4096);
     private boolean first = true;
@@ -76,6 +80,7 @@ final class OpsJson {
 
     private void verdict(OpsVerdict verdict) {
         word("state", verdict.state());
+        text("reason", verdict.reason());
         text("summary", verdict.summary());
         each("problems", verdict.problems(), problem -> {
             word("state", problem.state());
@@ -186,7 +191,7 @@ final class OpsJson {
         if (value == null) {
             out.append("null");
         } else {
-            quoted(value);
+            quoted(Passwords.masked(value));
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.handover.ops;
 
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
@@ -31,9 +32,27 @@ public record OpsVerdict(String summary, List<Problem> problems, List<Node> node
                 .orElse(State.HEALTHY);
     }
 
-    /** Returns the verdict in one line, such as {@code Healthy. Group orders serves. All 3 nodes are up.} */
+    /**
+     * Returns the cause of the state as a sentence, such as {@code Job billing keeps failing (and 1 more problem).}
+     * Notices do not count, so it is empty for a healthy cluster.
+     */
+    public String reason() {
+        List<Problem> urgent = problems.stream()
+                .filter(problem -> problem.state().compareTo(State.NOTICE) < 0)
+                .sorted(Comparator.comparing(Problem::state))
+                .toList();
+        if (urgent.isEmpty()) {
+            return "";
+        }
+        int more = urgent.size() - 1;
+        return urgent.get(0).title()
+                + (more == 0 ? "." : " (and " + more + (more == 1 ? " more problem)." : " more problems)."));
+    }
+
+    /** Returns the verdict in one line, such as {@code Warning. Node c is missing. Group orders serves. …} */
     public String headline() {
-        return state().title() + ". " + summary;
+        String reason = reason();
+        return state().title() + ". " + (reason.isEmpty() ? "" : reason + " ") + summary;
     }
 
     /** The states, the worst first. Later releases may add constants. */

@@ -28,7 +28,8 @@ class JobsShownTest {
                     .fixedDelay(Duration.ofDays(1))
                     .execute(run -> {
                         if (fails) {
-                            throw new IllegalStateException("the bank refuses\nsecond line");
+                            throw new IllegalStateException(
+                                    "the bank refuses https://ada:" + "tea".repeat(80) + "@bank.test\nsecond line");
                         }
                     });
         }
@@ -54,10 +55,10 @@ class JobsShownTest {
         OpsVerdict once = after("run-job");
         assertThat(once.state()).isEqualTo(State.WARNING);
         assertThat(once.problems().get(0).detail())
-                .contains("the bank refuses (on vm-")
+                .contains("the bank refuses https://ada:***@bank.test (on vm-")
                 .doesNotContain("second");
         after("run-job");
-        assertThat(after("run-job").state()).isEqualTo(State.CRITICAL);
+        assertThat(after("run-job").headline()).startsWith("Critical. Job billing keeps failing. ");
         assertThat(cluster.model("a").health().ready(null).join().ok()).isTrue();
         assertThat(cluster.model("a").health().live().join().ok()).isTrue();
         assertThat(after("pause-job").problems().get(0).detail()).isEqualTo("It was paused by ada.");

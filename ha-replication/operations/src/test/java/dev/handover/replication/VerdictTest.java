@@ -191,7 +191,7 @@ class VerdictTest {
         cluster.kill("c");
         cluster.await("a", verdict -> {
             assertThat(verdict.state()).isNotEqualTo(State.DOWN);
-            return verdict.headline().equals("Warning. Both groups serve. 4 of 5 nodes are up.");
+            return verdict.headline().equals("Warning. Node c is missing. Both groups serve. 4 of 5 nodes are up.");
         });
     }
 

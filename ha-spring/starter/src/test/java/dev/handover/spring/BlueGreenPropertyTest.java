@@ -7,6 +7,7 @@ import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.guard.GuardRegistry;
+import dev.handover.ops.OpsLevel;
 import dev.handover.ops.OpsModel;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.transport.Transport;
@@ -148,6 +149,11 @@ class BlueGreenPropertyTest {
 
         Await.until("the gate is closed", () -> service.status().reason().contains("1 circuit breakers are open"));
         assertThat(service.status().approvals()).containsExactly(SwitchStep.COMMIT);
+        assertThat(Await.get(page.currentSnapshot()).items())
+                .filteredOn(item -> item.kind().equals("services"))
+                .as("a switch is no warning")
+                .singleElement()
+                .matches(item -> item.state().contains("GATE") && item.level() == OpsLevel.OK);
         Await.get(service.abort("seen"));
     }
 
