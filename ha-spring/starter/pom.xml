@@ -158,6 +158,17 @@
       <artifactId>spring-integration-core</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- the next two: the operators' login. Spring Boot's module for them would ask for a login in every test -->
+    <dependency>
+      <groupId>org.springframework.security</groupId>
+      <artifactId>spring-security-config</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.security</groupId>
+      <artifactId>spring-security-web</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- the next four: listener containers that follow the colour or the leader -->
     <dependency>
       <groupId>org.springframework</groupId>
@@ -371,17 +382,6 @@
         <dependency>
           <groupId>org.springframework.boot</groupId>
           <artifactId>spring-boot-webflux-test</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <!-- without Spring Boot's module for it, which would ask for a login in every test -->
-        <dependency>
-          <groupId>org.springframework.security</groupId>
-          <artifactId>spring-security-config</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.springframework.security</groupId>
-          <artifactId>spring-security-web</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

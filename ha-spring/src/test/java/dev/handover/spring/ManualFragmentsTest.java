@@ -67,7 +67,6 @@ class ManualFragmentsTest {
             new Reader("StateMachinesPageTest", "guides/state-machines.md", "import "),
             new Reader("ArchivePageTest", "operations/archive.md", "import "),
             new Reader("DisposableTlsPageTest", "operations/security.md", "@Bean\nTransport"),
-            new Reader("OnCallIT", "operations/monitor.md", "import "),
             new Reader("KubernetesPageIT", "operations/deploy.md", "String pod"),
             new Reader("JavaModulesIT", "operations/deploy.md", "module "),
             new Reader("RisksTest", "operations/prevention.md", CONTINUITY + "Continuity;\n" + CONTINUITY + "Risk;"),

@@ -87,6 +87,7 @@ class SpringBootVersionsIT {
                 "org.springframework.amqp:spring-rabbit",
                 "org.springframework.data:spring-data-commons",
                 "org.springframework.security:spring-security-web",
+                "org.springframework.security:spring-security-config",
                 "io.micrometer:micrometer-registry-prometheus");
         build.add("job", TOO_OLD, job);
         for (String boot : VERSIONS) {

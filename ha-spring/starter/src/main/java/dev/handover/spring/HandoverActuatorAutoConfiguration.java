@@ -61,9 +61,9 @@ import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
  *
  * <p>The endpoint accepts these actions as a POST with JSON: {@code transfer}; {@code pause} (with the target
  * {@code 10m}, {@code 1h} or {@code 8h}) and {@code resume} of an election; and {@code switch}, {@code rehearse},
- * {@code abort}, {@code approve}, {@code back} and {@code keep} of a {@code BlueGreen} bean. Because it accepts only
- * JSON, it is safe to exclude it from CSRF protection with
- * {@code csrf.ignoringRequestMatchers(EndpointRequest.toAnyEndpoint())}.
+ * {@code abort}, {@code approve}, {@code back} and {@code keep} of a {@code BlueGreen} bean. With
+ * {@code handover.operators.role}, the endpoint has a login of its own, and needs that role. Behind another login, it
+ * is safe to exclude it from CSRF protection, because it accepts only JSON.
  *
  * <p>Jobs have the actions {@code run-job}, {@code pause-job} and {@code resume-job}. An action that only another
  * instance can carry out is forwarded, if the endpoint is unrestricted there, too.
@@ -152,12 +152,16 @@ public final class HandoverActuatorAutoConfiguration {
 
         @Bean
         @ConditionalOnAvailableEndpoint(HandoverEndpoint.class)
+        @Lazy(false) // it warns at the start
         HandoverEndpoint handoverEndpoint(
-                OpsModel model, ObjectProvider<EndpointAccessResolver> resolver, ObjectProvider<PageEvents> events) {
+                OpsModel model,
+                HandoverProperties properties,
+                ObjectProvider<EndpointAccessResolver> resolver,
+                ObjectProvider<PageEvents> events) {
             EndpointAccessResolver access = resolver.getIfAvailable(); // null without Spring Boot's own endpoints
             boolean acts = access != null
                     && access.accessFor(EndpointId.of("handover"), Access.READ_ONLY) == Access.UNRESTRICTED;
-            return new HandoverEndpoint(model, acts, events);
+            return new HandoverEndpoint(model, acts, properties.operators().role(), events);
         }
     }
 

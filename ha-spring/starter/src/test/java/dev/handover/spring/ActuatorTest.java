@@ -3,6 +3,7 @@ package dev.handover.spring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.Tier;
@@ -40,11 +41,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -226,6 +230,27 @@ class ActuatorTest {
     }
 
     @Test
+    void shouldNotStartWithARoleButWithoutALogin() {
+        assertThatThrownBy(() -> run("handover.operators.role=OPERATOR").close())
+                .hasStackTraceContaining("Add spring-boot-starter-security");
+    }
+
+    @Test
+    void shouldRefuseEveryCallWithoutTheRole() throws Exception {
+        try (ConfigurableApplicationContext context = run(
+                "management.endpoint.handover.access=unrestricted",
+                "handover.operators.role=OPERATOR",
+                "handover.operators.basic-login=false")) {
+            assertThat(List.of(
+                            get(context, "handover"),
+                            get(context, "handover/status.json"),
+                            post(context, "handover/transfer", "{\"subject\":\"orders\",\"confirm\":\"orders\"}")))
+                    .allMatch(answer ->
+                            answer.statusCode() == 403 && answer.body().contains("handover.operators.role"));
+        }
+    }
+
+    @Test
     void shouldTellAnOpenPageOfChangesAndLetItGoAtAStop() throws Exception {
         CompletableFuture<Void> end;
         long begin;
@@ -292,8 +317,10 @@ class ActuatorTest {
     }
 
     @Test
-    void shouldSwitchVersionsAndTakeThemBackWhenAllowedAndConfirmed() throws Exception {
+    @ExtendWith(OutputCaptureExtension.class)
+    void shouldSwitchVersionsAndTakeThemBackWhenAllowedAndConfirmed(CapturedOutput output) throws Exception {
         try (ConfigurableApplicationContext context = run("management.endpoint.handover.access=unrestricted")) {
+            assertThat(output.getAll()).containsPattern("WARN .*its actions need no role.*handover.operators.role");
             ReplicatedLog log = context.getBean(ReplicatedLog.class);
             Memory.inSync(log);
             assertThat(context.getBean(BlueGreen.class).service()).isEqualTo("shop");

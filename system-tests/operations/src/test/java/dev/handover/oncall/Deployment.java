@@ -10,8 +10,6 @@ import dev.handover.harness.Program;
 import java.io.IOException;
 import java.io.StringReader;
 import java.net.URI;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -30,10 +28,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import javax.tools.ToolProvider;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.io.DefaultResourceLoader;
+import org.springframework.security.crypto.bcrypt.BCryptPasswordEncoder;
 
 /** Three instances of the shop with the login and the balancer of the manual, a Prometheus, and customers. */
 final class Deployment implements AutoCloseable {
@@ -56,32 +53,10 @@ final class Deployment implements AutoCloseable {
     private final List<Child> servers = new ArrayList<>();
     private final Path directory;
     private final String database;
-    private final URLClassLoader loader;
 
-    Deployment(Path directory, String database) throws IOException {
+    Deployment(Path directory, String database) {
         this.directory = directory;
         this.database = database;
-        Path source = Files.writeString(
-                directory.resolve("OperatorLogin.java"),
-                """
-            import org.springframework.beans.factory.annotation.*;
-            import org.springframework.context.annotation.*;
-            import org.springframework.core.annotation.*;
-            import org.springframework.security.authentication.*;
-            import org.springframework.security.authentication.dao.*;
-            import org.springframework.security.config.*;
-            import org.springframework.security.config.annotation.web.builders.*;
-            import org.springframework.security.config.http.*;
-            import org.springframework.security.core.userdetails.*;
-            import org.springframework.security.provisioning.*;
-            import org.springframework.security.web.*;
-
-            """
-                        + block("java"));
-        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", source.toString()))
-                .isZero();
-        loader = new URLClassLoader(
-                new URL[] {directory.toUri().toURL()}, getClass().getClassLoader());
     }
 
     private static String block(String language) throws IOException {
@@ -90,14 +65,19 @@ final class Deployment implements AutoCloseable {
         return page.substring(start, page.indexOf("```", start));
     }
 
+    /** Returns the properties of the manual, with the variable that they need. */
+    static Properties manualsLogin(int managementPort) throws IOException {
+        Properties manual = new Properties();
+        manual.load(new StringReader(block("properties").replace("8081", String.valueOf(managementPort))));
+        manual.put("ADA_HASH", new BCryptPasswordEncoder(4).encode(PASSWORD));
+        return manual;
+    }
+
     /** Starts an instance, in place of the one that has this number. */
     void start(int number, String colour, String version) throws Exception {
         Optional.ofNullable(instances.remove(number)).ifPresent(ConfigurableApplicationContext::close);
-        Properties manual = new Properties();
-        manual.load(new StringReader(
-                block("properties").replace("8081", management.get(number).toString())));
-        var application =
-                new SpringApplication(new DefaultResourceLoader(loader), Shop.class, loader.loadClass("OperatorLogin"));
+        Properties manual = manualsLogin(management.get(number));
+        var application = new SpringApplication(Shop.class);
         application.setDefaultProperties(manual);
         application.setRegisterShutdownHook(false);
         instances.put(
@@ -111,8 +91,6 @@ final class Deployment implements AutoCloseable {
                         "--management.server.address=127.0.0.1",
                         "--management.endpoints.web.exposure.include=prometheus,"
                                 + manual.get("management.endpoints.web.exposure.include"),
-                        "--operator.name=" + USER,
-                        "--operator.password={noop}" + PASSWORD,
                         "--handover.store=database",
                         "--handover.host=web-" + (number + 1),
                         "--handover.transport.host=127.0.0.1",
@@ -209,13 +187,12 @@ final class Deployment implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         customers.shutdownNow();
         servers.forEach(Child::close);
         instances.values().stream()
                 .map(instance -> CompletableFuture.runAsync(instance::close, task -> new Thread(task).start()))
                 .toList()
                 .forEach(CompletableFuture::join);
-        loader.close();
     }
 }

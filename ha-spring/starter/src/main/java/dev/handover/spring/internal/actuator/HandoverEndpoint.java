@@ -1,11 +1,14 @@
 package dev.handover.spring.internal.actuator;
 
 import dev.handover.HandoverException;
+import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Passwords;
 import dev.handover.ops.OpsAccess;
 import dev.handover.ops.OpsModel;
 import dev.handover.ops.OpsPage;
 import dev.handover.ops.OpsSnapshot;
 import dev.handover.spring.internal.methods.Futures;
+import dev.handover.spring.internal.properties.OperatorProperties;
 import dev.handover.timing.Timers;
 import java.security.Principal;
 import java.util.Map;
@@ -14,6 +17,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
@@ -27,11 +31,13 @@ import org.springframework.util.MimeType;
 /**
  * The actuator endpoint {@code handover}, which returns the data of the operations page as JSON, and the page itself at
  * {@code handover/page}. With {@code management.endpoint.handover.access=unrestricted}, it also carries out the actions
- * that the data offers. The security configuration of the application's actuator decides who may call it. The page has
- * buttons only for authenticated users.
+ * that the data offers. It checks the operators' role itself, so that no chain of the application can admit other
+ * users. Without such a role, those chains decide alone, and the page has buttons for all authenticated users.
  */
 @WebEndpoint(id = "handover", defaultAccess = Access.READ_ONLY)
 public final class HandoverEndpoint implements AutoCloseable {
+    private static final Logger LOG = Loggers.of(HandoverEndpoint.class);
+
     /** The actuator has no token. An instance relies on the login at the peer that forwards an action. */
     private static final String KEY = "actuator";
 
@@ -39,6 +45,9 @@ public final class HandoverEndpoint implements AutoCloseable {
     private static final MimeType HTML = MimeType.valueOf("text/html;charset=utf-8");
     private static final WebEndpointResponse<String> NOT_FOUND =
             new WebEndpointResponse<>(WebEndpointResponse.STATUS_NOT_FOUND);
+    private static final int FORBIDDEN = 403;
+    private static final String NO_OPERATOR =
+            "only a user who has the role in " + OperatorProperties.ROLE + " may do this";
     private static final int CONFLICT = 409;
     private static final int GATEWAY_TIMEOUT = 504;
     private static final MimeType TEXT = MimeType.valueOf("text/plain;charset=utf-8");
@@ -46,26 +55,46 @@ public final class HandoverEndpoint implements AutoCloseable {
 
     private final OpsModel model;
     private final @Nullable OpsAccess access;
+    private final @Nullable String role;
     private final ObjectProvider<PageEvents> events;
 
     /**
      * @param acts whether actions are allowed
+     * @param role the role that each call needs; null for none
      */
-    public HandoverEndpoint(OpsModel model, boolean acts, ObjectProvider<PageEvents> events) {
+    public HandoverEndpoint(OpsModel model, boolean acts, @Nullable String role, ObjectProvider<PageEvents> events) {
         this.model = model;
         access = acts ? model.allowActions(KEY) : null;
+        this.role = role;
         this.events = events;
+        if (acts && role == null) {
+            LOG.warn(
+                    "The actuator endpoint handover is unrestricted, and its actions need no role. Every user who"
+                            + " reaches it is an operator, and can pause jobs or switch releases. Set {}; see"
+                            + " docs/operations/monitor.md#a-login-that-works-without-the-database",
+                    OperatorProperties.ROLE);
+        }
+    }
+
+    private boolean refuses(SecurityContext security) {
+        return role != null && !security.isUserInRole(role);
     }
 
     @ReadOperation(produces = "application/json")
-    String status() {
+    WebEndpointResponse<String> status(SecurityContext security) {
+        if (refuses(security)) {
+            return new WebEndpointResponse<>(NO_OPERATOR, FORBIDDEN, TEXT);
+        }
         OpsSnapshot now = model.currentSnapshot().join();
-        return (access == null ? now : access.offering(now)).toJson();
+        return new WebEndpointResponse<>((access == null ? now : access.offering(now)).toJson());
     }
 
     /** Returns the page, or a part that the page requests relative to its own address. */
     @ReadOperation(produces = {"text/html", "application/json", "text/event-stream", "text/plain"})
     Object part(@Selector String name, SecurityContext security) {
+        if (refuses(security)) {
+            return new WebEndpointResponse<>(NO_OPERATOR, FORBIDDEN, TEXT);
+        }
         boolean known = security.getPrincipal() != null;
         return switch (name) {
             case "page" -> new WebEndpointResponse<>(page(), WebEndpointResponse.STATUS_OK, HTML);
@@ -93,6 +122,9 @@ public final class HandoverEndpoint implements AutoCloseable {
             @org.springframework.lang.Nullable String target,
             @org.springframework.lang.Nullable String confirm,
             SecurityContext security) {
+        if (refuses(security)) {
+            return new WebEndpointResponse<>(Map.of("refused", NO_OPERATOR), FORBIDDEN);
+        }
         Principal user = security.getPrincipal();
         String confirmation = confirm == null ? "" : confirm;
         try {
@@ -116,7 +148,7 @@ public final class HandoverEndpoint implements AutoCloseable {
                     Map.of("unknown", "unknown after " + ACTION_SECONDS + " s; the timeline shows whether it was done"),
                     GATEWAY_TIMEOUT);
         }
-        String reason = failure.getMessage() == null ? failure.toString() : failure.getMessage();
+        String reason = Passwords.masked(failure.getMessage() == null ? failure.toString() : failure.getMessage());
         if (failure instanceof IllegalArgumentException) {
             return new WebEndpointResponse<>(Map.of("refused", reason), WebEndpointResponse.STATUS_BAD_REQUEST);
         }

@@ -143,6 +143,8 @@ import org.springframework.util.unit.DataSize;
  * @param cache Caches that all instances share. See docs/guides/sessions-and-caches.md.
  * @param sessions HTTP sessions that all instances share. See docs/guides/sessions-and-caches.md.
  * @param serialization Java serialization of HTTP sessions and cached values.
+ * @param operators The login of the operations page. See
+ *     docs/operations/monitor.md#a-login-that-works-without-the-database.
  * @param web Answers to HTTP requests. See docs/guides/spring.md#http-answers.
  */
 @ConfigurationProperties(prefix = "handover", ignoreUnknownFields = false)
@@ -206,6 +208,7 @@ public record HandoverProperties(
         @NestedConfigurationProperty @DefaultValue CacheProperties cache,
         @NestedConfigurationProperty @DefaultValue SessionProperties sessions,
         @NestedConfigurationProperty @DefaultValue SerializationProperties serialization,
+        @NestedConfigurationProperty @DefaultValue OperatorProperties operators,
         @DefaultValue Web web) {
     private static final Duration DEFAULT_COMMAND_TIMEOUT = Duration.ofSeconds(5); // the default of HaNode
 
