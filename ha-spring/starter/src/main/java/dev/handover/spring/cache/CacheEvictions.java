@@ -40,9 +40,9 @@ final class CacheEvictions {
     /** Beyond this many keys, the whole cache is cleared instead. */
     static final int MOST_PENDING = 10_000;
 
-    static final int MOST_IN_A_COMMAND = 128;
-
     private static final String STAMPS = "handover.evictions";
+
+    private static final int MOST_IN_A_COMMAND = 128;
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Environment environment;
@@ -298,11 +298,6 @@ final class CacheEvictions {
         stamps.put(prefix, stamp());
         map.clear();
         access.awaitOwnChanges();
-    }
-
-    /** The stamps of previews are one byte shorter. */
-    static boolean isOfPreview(byte[] stamp) {
-        return stamp.length == Long.BYTES;
     }
 
     private byte[] stamp() {

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class EntryFormat {
     static final String OPAQUE = "~";
 
+    /** The end of an anchor's name among the stamps of evictions. */
+    static final String ANCHOR = OPAQUE + "anchor";
+
     private static final byte VALUE = 1;
     private static final byte WITH_KEY = 2;
     private static final int HEAD = 1 + Integer.BYTES;
@@ -66,6 +69,11 @@ final class EntryFormat {
     /** Returns whether the entry may belong to another key than its name says. */
     static boolean isGuessed(String name, byte[] entry) {
         return valueOffset(entry) == 0 && CacheKeys.mayBeGuessed(name);
+    }
+
+    /** The stamps of previews are one byte shorter. */
+    static boolean isStampOfPreview(byte[] stamp) {
+        return stamp.length == Long.BYTES;
     }
 
     static byte[] key(byte[] entry) {

@@ -26,9 +26,6 @@ import org.slf4j.Logger;
  * it, which shows that no later one of a preview is missing. {@link StampTrimmer} keeps it.
  */
 final class KeyIndex {
-    /** The end of an anchor's key. */
-    static final String ANCHOR = EntryFormat.OPAQUE + "anchor";
-
     private static final Logger LOG = Loggers.of(KeyIndex.class);
     private static final Comparator<Slot> OLDEST_FIRST =
             Comparator.comparingLong(Slot::version).thenComparing(Slot::name);
@@ -67,12 +64,7 @@ final class KeyIndex {
 
     /** Returns the key of the anchor among the stamps. */
     String anchor() {
-        return stampPrefix + ANCHOR;
-    }
-
-    /** Returns the prefix of the stamps that an anchor vouches for. */
-    static String prefixOf(String anchor) {
-        return anchor.substring(0, anchor.length() - ANCHOR.length());
+        return stampPrefix + EntryFormat.ANCHOR;
     }
 
     /** Returns the name of the key's entry; null if it has none, or several after concurrent puts. */
@@ -142,7 +134,7 @@ final class KeyIndex {
     private void stampChanged(String name, byte @Nullable [] stamp, long version) {
         if (name.equals(anchor())) {
             anchorVersion = stamp == null ? Long.MAX_VALUE : version;
-        } else if (stamp != null && CacheEvictions.isOfPreview(stamp) && name.startsWith(stampPrefix)) {
+        } else if (stamp != null && EntryFormat.isStampOfPreview(stamp) && name.startsWith(stampPrefix)) {
             previewVersion = Math.max(previewVersion, version);
         }
     }

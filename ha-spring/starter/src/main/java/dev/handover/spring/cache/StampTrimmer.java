@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 
 /**
  * Removes the oldest stamps of all caches before the cache of stamps is full. A full one would also drop the anchors of
- * {@link KeyIndex}, so that the evictions of one cache would empty the others. Any thread.
+ * {@code KeyIndex}, so that the evictions of one cache would empty the others. Any thread.
  *
  * <p>An anchor shows that no later stamp of a preview is missing. So it is removed together with such a stamp.
  */
@@ -31,6 +31,8 @@ final class StampTrimmer {
     private static final long TRIMMED_FROM_BYTES = KEPT_BYTES + (512 << 10);
     /** Further anchors count as stamps, so that they cannot take all the room. */
     private static final int MOST_ANCHORS = 1000;
+
+    private static final int MOST_IN_A_COMMAND = 128;
 
     private record Stamp(String name, byte[] value, long version) {}
 
@@ -77,21 +79,26 @@ final class StampTrimmer {
         List<SharedTransaction> removals = new ArrayList<>();
         int removed = 0;
         for (Stamp stamp : all.subList(0, (int) (all.size() * (bytes - KEPT_BYTES) / bytes))) {
-            if (stamp.name.endsWith(KeyIndex.ANCHOR) && anchors.size() < MOST_ANCHORS) {
+            if (stamp.name.endsWith(EntryFormat.ANCHOR) && anchors.size() < MOST_ANCHORS) {
                 anchors.add(stamp.name);
                 continue;
             }
-            if (removed++ % CacheEvictions.MOST_IN_A_COMMAND == 0) {
+            if (removed++ % MOST_IN_A_COMMAND == 0) {
                 removals.add(shared.transaction());
             }
             SharedTransaction removal = removals.get(removals.size() - 1);
             removal.ifEquals(stamps, stamp.name, stamp.value).remove(stamps, stamp.name);
-            if (CacheEvictions.isOfPreview(stamp.value)) {
+            if (EntryFormat.isStampOfPreview(stamp.value)) {
                 anchors.stream()
-                        .filter(anchor -> stamp.name.startsWith(KeyIndex.prefixOf(anchor)))
+                        .filter(anchor -> stamp.name.startsWith(prefixOf(anchor)))
                         .forEach(anchor -> removal.remove(stamps, anchor));
             }
         }
         return removals;
+    }
+
+    /** Returns the prefix of the stamps that an anchor vouches for. */
+    private static String prefixOf(String anchor) {
+        return anchor.substring(0, anchor.length() - EntryFormat.ANCHOR.length());
     }
 }
