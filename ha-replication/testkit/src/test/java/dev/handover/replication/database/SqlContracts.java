@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -75,6 +76,32 @@ abstract class SqlContracts extends StoreContracts {
             }
             assertThat(Await.get(records.names())).containsExactly("NOTE", "note");
         }
+    }
+
+    @Test
+    void shouldWriteAllRowsOrNone() throws Exception {
+        StoreTable table = JdbcStoreTable.source(new JdbcSource(database())).open("shop");
+        try {
+            table.create();
+            table.insert(List.of(write("r/z", -1, 0, 1)));
+            List<StoreTable.Write> added = IntStream.range(0, 40)
+                    .mapToObj(number -> write("r/" + number, -1, 0, 2))
+                    .toList();
+            for (StoreTable.Write last : List.of(write("r/z", 0, 9, 3), write("r/z", -1, 0, 3))) {
+                assertThat(table.writeAll(
+                                Stream.concat(added.stream(), Stream.of(last)).toList()))
+                        .isFalse();
+                assertThat(versions(table)).containsOnly(Map.entry("r/z", 0));
+            }
+
+            assertThat(table.writeAll(Stream.concat(added.stream(), Stream.of(write("r/z", 0, 1, 3)))
+                            .toList()))
+                    .isTrue();
+            table.insert(List.of(write("r/later", -1, 0, 4)));
+        } finally {
+            table.close();
+        }
+        assertThat(Await.get(open("shop").records().names())).hasSize(42);
     }
 
     @Test

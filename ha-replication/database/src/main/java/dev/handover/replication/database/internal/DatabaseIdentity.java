@@ -25,7 +25,7 @@ public record DatabaseIdentity(String name, String server) {
     }
 
     /** Returns whether a part differs that both identities have. */
-    boolean differsFrom(DatabaseIdentity other) {
+    public boolean differsFrom(DatabaseIdentity other) {
         return differ(name, other.name) || differ(server, other.server);
     }
 

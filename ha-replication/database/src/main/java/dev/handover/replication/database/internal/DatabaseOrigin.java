@@ -64,7 +64,8 @@ public final class DatabaseOrigin {
         this.registers = registers;
     }
 
-    private CompletableFuture<DatabaseIdentity> identity() {
+    /** Asks the database for its identity. */
+    public CompletableFuture<DatabaseIdentity> identity() {
         return registers.execute(StoreTable::identity, identity -> {});
     }
 

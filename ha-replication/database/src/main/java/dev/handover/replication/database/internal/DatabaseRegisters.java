@@ -10,6 +10,7 @@ import dev.handover.replication.register.internal.PolledRegisters;
 import dev.handover.replication.register.internal.Registers;
 import dev.handover.replication.register.internal.TurnThread;
 import java.io.IOException;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -108,8 +109,14 @@ public final class DatabaseRegisters extends TurnThread implements PolledRegiste
                 .collect(Collectors.toCollection(TreeSet::new)));
     }
 
-    private CompletableFuture<StoreTable.Snapshot> list(String prefix) {
+    /** Lists at least the rows with this prefix, which is a constant of the library. Contents may be left out. */
+    public CompletableFuture<StoreTable.Snapshot> list(String prefix) {
         return submit(future -> requests.listings.add(new PendingStatements.Listing(prefix, future)));
+    }
+
+    /** Makes all writes or none, and returns whether it has made them. A failure leaves the outcome unknown. */
+    public CompletableFuture<Boolean> writeAll(List<StoreTable.Write> writes) {
+        return execute(table -> table.writeAll(writes), done -> {});
     }
 
     /** Returns the database's time, in milliseconds since 1970. */

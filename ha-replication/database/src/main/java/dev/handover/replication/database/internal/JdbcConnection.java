@@ -322,6 +322,26 @@ public final class JdbcConnection implements AutoCloseable {
         return rows;
     }
 
+    /** Lets the following changes take effect only with {@link #endTransaction(boolean)}. */
+    void beginTransaction() throws SQLException {
+        connection.setAutoCommit(false);
+    }
+
+    /** Commits the changes, or rolls them back. */
+    void endTransaction(boolean commits) throws SQLException {
+        try {
+            if (commits) {
+                connection.commit();
+            } else {
+                connection.rollback();
+            }
+            connection.setAutoCommit(true);
+        } catch (SQLException e) {
+            abort(); // restoring the settings would commit what is left
+            throw e;
+        }
+    }
+
     /** Asks whether the server accepts no changes, as a standby or a former primary. */
     public boolean isReadOnly() throws SQLException {
         return text("SELECT CASE WHEN " + dialect.isReadOnly() + " THEN 1 ELSE 0 END")

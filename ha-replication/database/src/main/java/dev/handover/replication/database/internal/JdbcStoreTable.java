@@ -6,9 +6,11 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The statements of the store in SQL. */
@@ -16,6 +18,8 @@ public final class JdbcStoreTable implements StoreTable {
     private static final Duration STATEMENT_LIMIT = Duration.ofSeconds(3);
     /** Long, because a connection that outlasts a frozen server need not be replaced from an exhausted pool. */
     private static final Duration SILENCE_LIMIT = Duration.ofSeconds(30);
+
+    private static final int ROWS_PER_STATEMENT = 32;
 
     /** A statement with its parameters. Strings are names. */
     private static final class Sql {
@@ -248,6 +252,38 @@ public final class JdbcStoreTable implements StoreTable {
                     .add(" AND stamp = ?)", write.baseStamp());
         }
         return change(sql.add(")"));
+    }
+
+    @Override
+    public boolean writeAll(List<Write> writes) throws DatabaseException {
+        claim();
+        boolean isComplete = false;
+        try {
+            connection.beginTransaction();
+            try {
+                isComplete = writeEach(writes);
+            } finally {
+                connection.endTransaction(isComplete);
+            }
+        } catch (SQLException e) {
+            throw failure(e);
+        }
+        return isComplete && confirm(writes.get(0).name()); // only a single statement checks the standbys
+    }
+
+    private boolean writeEach(List<Write> writes) throws DatabaseException {
+        for (int from = 0; from < writes.size(); from += ROWS_PER_STATEMENT) {
+            Map<Boolean, List<Write>> byInsertion =
+                    writes.subList(from, Math.min(writes.size(), from + ROWS_PER_STATEMENT)).stream()
+                            .collect(Collectors.partitioningBy(write -> write.baseVersion() < 0));
+            List<Write> added = byInsertion.getOrDefault(true, List.of());
+            List<Write> changed = byInsertion.getOrDefault(false, List.of());
+            if ((!added.isEmpty() && insertRows(added) != added.size())
+                    || (!changed.isEmpty() && update(changed) != changed.size())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override

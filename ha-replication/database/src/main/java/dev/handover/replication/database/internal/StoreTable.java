@@ -5,8 +5,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of one cluster, over one connection. Each method is one statement that is committed by itself, and blocks.
- * A statement that fails may have taken effect, or may still do so. One thread at a time, except for {@link #abort}.
+ * The rows of one cluster, over one connection. Each method is committed by itself, and blocks. A statement that fails
+ * may have taken effect, or may still do so. One thread at a time, except for {@link #abort}.
  */
 public interface StoreTable {
     /** The name of the table. */
@@ -55,6 +55,9 @@ public interface StoreTable {
 
     /** Changes those of the rows that have their base version and stamp, and returns their number. */
     int update(List<Write> writes) throws DatabaseException;
+
+    /** Makes all of these insertions and updates in one transaction, or none. Returns whether it has made them. */
+    boolean writeAll(List<Write> writes) throws DatabaseException;
 
     /** Stores a row as it is, if the table still has {@code base}, which is null for no row. Returns whether it has. */
     boolean put(Row row, @Nullable Row base) throws DatabaseException;

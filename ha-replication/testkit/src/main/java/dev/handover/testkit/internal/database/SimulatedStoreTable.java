@@ -91,6 +91,23 @@ final class SimulatedStoreTable implements StoreTable {
     }
 
     @Override
+    public boolean writeAll(List<Write> writes) throws DatabaseException {
+        return execute(rows -> {
+            for (Write write : writes) {
+                Row base = rows.get(write.name());
+                if (base == null
+                        ? write.baseVersion() >= 0
+                        : base.version() != write.baseVersion() || base.stamp() != write.baseStamp()) {
+                    return false;
+                }
+            }
+            writes.forEach(write ->
+                    rows.put(write.name(), row(write.name(), write.baseVersion() + 1, write.stamp(), write.content())));
+            return true;
+        });
+    }
+
+    @Override
     public boolean renew(String name, long stamp, int leastVersion) throws DatabaseException {
         return execute(rows -> {
             Row base = rows.get(name);
