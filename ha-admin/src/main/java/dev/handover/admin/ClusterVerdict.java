@@ -45,6 +45,13 @@ final class ClusterVerdict {
     private final Set<NodeId> ended = new TreeSet<>();
     private final SortedMap<NodeId, String> silent = new TreeMap<>();
 
+    private boolean isDisposable;
+
+    /** Notes that the store has a disposable group, which no node shows while none runs. */
+    void disposable() {
+        isDisposable = true;
+    }
+
     /**
      * Adds a group.
      *
@@ -152,6 +159,16 @@ final class ClusterVerdict {
         }
         silent.keySet().removeAll(ended);
         return Verdicts.of(new Observation(
-                null, facts, records, findings, Set.of(), ended, silent, blindSpots, Set.of(), service.jobs()));
+                null,
+                facts,
+                records,
+                findings,
+                Set.of(),
+                ended,
+                silent,
+                blindSpots,
+                Set.of(),
+                service.jobs(),
+                isDisposable));
     }
 }

@@ -17,6 +17,7 @@ import dev.handover.ops.OpsVerdict;
 import dev.handover.replication.internal.settings.ReplicaLimits;
 import dev.handover.replication.recovery.MovedGroup;
 import dev.handover.replication.recovery.SkippedEntries;
+import dev.handover.replication.register.internal.GroupKind;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,8 +47,17 @@ final class StatusCommand {
     /** With more groups, the text leaves out those without a problem. */
     private static final int FEW_GROUPS = 8;
 
-    /** The state of a group at one moment. */
-    private record Seen(GroupId group, @Nullable Configuration stored, List<Status> replicas, List<String> problems) {}
+    /**
+     * The state of a group at one moment.
+     *
+     * @param awaitsInstance whether it is disposable, and no instance runs with it
+     */
+    private record Seen(
+            GroupId group,
+            @Nullable Configuration stored,
+            List<Status> replicas,
+            List<String> problems,
+            boolean awaitsInstance) {}
 
     /** What was seen when all problems had lasted; {@code voters} is empty if the store is another service. */
     private record Settled(List<Seen> groups, Optional<VoterStatus> voters) {
@@ -76,9 +86,16 @@ final class StatusCommand {
     OpsVerdict verdict() throws IOException {
         ClusterVerdict cluster = new ClusterVerdict();
         for (Seen one : settled(null).groups()) {
-            cluster.add(one.group(), one.stored(), one.replicas(), missing(one));
+            add(one, missing(one), cluster);
         }
         return cluster.form(store, members, service);
+    }
+
+    private static void add(Seen one, List<NodeId> missing, ClusterVerdict cluster) {
+        cluster.add(one.group(), one.stored(), one.replicas(), missing);
+        if (one.awaitsInstance()) {
+            cluster.disposable();
+        }
     }
 
     /** Shows all groups, and the verdict on the cluster. */
@@ -104,7 +121,7 @@ final class StatusCommand {
             if (output.isJson() || seen.size() <= FEW_GROUPS || !one.problems().isEmpty() || !missing.isEmpty()) {
                 groups.add(describe(one, missing));
             }
-            cluster.add(one.group(), one.stored(), one.replicas(), missing);
+            add(one, missing, cluster);
         }
         OpsVerdict verdict = cluster.form(store, members, service);
         List<String> problems = new ArrayList<>();
@@ -271,11 +288,17 @@ final class StatusCommand {
             List<Status> replicas = statuses.stream()
                     .filter(status -> status.group().equals(group))
                     .toList();
-            List<String> problems = problems(configuration, replicas, store.description());
+            boolean awaitsInstance = configuration != null
+                    && replicas.isEmpty()
+                    && Store.answer(GroupKind.isDisposable(store, group), store);
+            List<String> problems = awaitsInstance
+                    ? new ArrayList<>(
+                            List.of("no instance runs with this group. Start one: it continues from the database"))
+                    : problems(configuration, replicas, store.description());
             if (clocks.problem() != null && !replicas.isEmpty()) {
                 problems.add(clocks.problem());
             }
-            seen.add(new Seen(group, configuration, replicas, problems));
+            seen.add(new Seen(group, configuration, replicas, problems, awaitsInstance));
         }
         return seen;
     }
@@ -431,7 +454,7 @@ final class StatusCommand {
      */
     private List<NodeId> missing(Seen seen) throws IOException {
         Configuration stored = seen.stored();
-        if (stored == null) {
+        if (stored == null || seen.awaitsInstance()) {
             return List.of();
         }
         List<NodeId> present = stored.followsOtherSite()

@@ -202,7 +202,8 @@ final class NodeVerdict implements AutoCloseable {
                 new TreeMap<>(),
                 blindSpots,
                 reporting,
-                jobs));
+                jobs,
+                false));
     }
 
     /** Returns what was read, with what this node knows now, and adds the nodes that its replicas are connected to. */

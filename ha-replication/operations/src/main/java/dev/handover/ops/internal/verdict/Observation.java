@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param silent announced nodes that do not answer a tool, each with the reason
  * @param blindSpots what the observer cannot see
  * @param reporting nodes whose findings are current
+ * @param hasDisposableGroups whether the store shows that, although no node may run
  */
 public record Observation(
         @Nullable NodeId observer,
@@ -38,7 +39,8 @@ public record Observation(
         SortedMap<NodeId, String> silent,
         List<Problem> blindSpots,
         Set<NodeId> reporting,
-        List<JobStatus> jobs) {
+        List<JobStatus> jobs,
+        boolean hasDisposableGroups) {
 
     private static final String NOT_CONNECTED = "not connected";
 
@@ -70,7 +72,7 @@ public record Observation(
 
     /** Returns whether the nodes are disposable, so that none of them can be started again. */
     boolean isDisposable() {
-        return facts.members().keySet().stream().anyMatch(facts::isDisposable);
+        return hasDisposableGroups || facts.members().keySet().stream().anyMatch(facts::isDisposable);
     }
 
     /** Returns a command line for this cluster. */
