@@ -13,19 +13,15 @@ import dev.handover.archive.RestoreResult;
 import dev.handover.archive.internal.database.ReplacedStates;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.StoreDescription;
-import dev.handover.internal.Environment;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Lists and verifies the content of an archive, and restores a group from it. */
@@ -64,7 +60,7 @@ final class ArchiveCommands {
                 }
                 unsure |= live == null && histories.size() > 1 && !(store instanceof ReplacedStates);
             }
-            output.print("histories", answers);
+            print(answers, BackupEvents.list(store, Archives.keys(arguments), output));
             if (answers.isEmpty()) {
                 output.say("Nothing is archived there; check --store and --group.");
             } else if (unsure) {
@@ -72,6 +68,20 @@ final class ArchiveCommands {
                         + " it; add --address or --database to ask.");
             }
             return answers.isEmpty() ? ExitCode.FAILED : ExitCode.DONE;
+        }
+    }
+
+    private void print(List<CommandResult> histories, List<CommandResult> events) {
+        CommandResult timeline = new CommandResult().with("timeline", events);
+        if (output.isJson()) {
+            output.print(new CommandResult().with("histories", histories).withAll(timeline));
+        } else {
+            output.print(
+                    "histories",
+                    events.isEmpty()
+                            ? histories
+                            : Stream.concat(histories.stream(), Stream.of(timeline))
+                                    .toList());
         }
     }
 
@@ -155,6 +165,7 @@ final class ArchiveCommands {
         if (!arguments.has("--to") && arguments.has(Database.OPTION)) {
             return new TableRestoreCommand(arguments, output, in).restore();
         }
+        RecoverOptions.refuseCopy(arguments);
         GroupId group = GroupId.of(arguments.required("--group"));
         Path directory = arguments.host().path(arguments.required("--to"));
         if (arguments.has(Database.OPTION)) {
@@ -250,7 +261,8 @@ final class ArchiveCommands {
         }
         return at.matches("[0-9]{1,18}")
                 ? restore.toIndex(Long.parseLong(at))
-                : restore.toTime(time(at, arguments.host().environment()));
+                : restore.toTime(
+                        RestoreTime.parse(at, arguments.host().environment().now()));
     }
 
     static UUID lineage(String text) {
@@ -259,36 +271,6 @@ final class ArchiveCommands {
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "--lineage '" + text + "' is no history; 'ha-admin archive list' shows them", e);
-        }
-    }
-
-    /** Parses a time in ISO 8601 or in the form of the operations page, such as 2026-12-01 10:15:00 UTC. */
-    static Instant time(String text, Environment environment) {
-        String iso = text.strip().replaceFirst("(?<=[0-9]) +(?=[0-9])", "T").replaceFirst(" *(UTC|GMT)$", "Z");
-        try {
-            Instant time = OffsetDateTime.parse(iso).toInstant();
-            if (time.isAfter(environment.now())) {
-                throw new IllegalArgumentException(
-                        "--at '" + text + "' is in the future; leave it out to restore the newest state");
-            }
-            return time;
-        } catch (DateTimeParseException e) {
-            throw new IllegalArgumentException(
-                    isLocal(iso)
-                            ? "--at '" + text + "' has no time zone; write it as '" + text.strip() + " UTC', or with an"
-                                    + " offset as in 2026-12-01T10:15+01:00"
-                            : "--at '" + text + "' is neither an index nor a time; write it as 2026-12-01T10:15Z or"
-                                    + " '2026-12-01 10:15:00 UTC'",
-                    e);
-        }
-    }
-
-    private static boolean isLocal(String iso) {
-        try {
-            LocalDateTime.parse(iso);
-            return true;
-        } catch (DateTimeParseException e) {
-            return false;
         }
     }
 

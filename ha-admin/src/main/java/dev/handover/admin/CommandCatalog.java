@@ -394,6 +394,18 @@ final class CommandCatalog {
                     all(List.of(word("PRINCIPAL", "name of the user")), SHARED)),
             new AdminCommand("counter list", "lists the shared counters", "Those that are 0 are left out.", PAGE),
             new AdminCommand(
+                    "counter set",
+                    "sets a shared counter after a restore of disposable instances",
+                    "Run it before the first instance starts, so that no number is given out twice. It needs"
+                            + " --database. The next add(1) returns VALUE + 1.",
+                    all(
+                            List.of(
+                                    word("COUNTER", "name of the counter"),
+                                    word("VALUE", "the highest number that was used"),
+                                    of("--group", NAME, "group of the shared state; default: shared"),
+                                    BY),
+                            CLUSTER)),
+            new AdminCommand(
                     "lock list",
                     "shows who holds each shared lock, since when, and who waits",
                     "Waiting nodes are in the order in which they get the lock.",
@@ -456,7 +468,7 @@ final class CommandCatalog {
                             + " nothing, and refuses while a node runs or if no recovery is needed. If"
                             + " it was interrupted,"
                             + " run it again.",
-                    all(all(RecoverOptions.HOSTS, RecoverOptions.SOURCES), CLUSTER)),
+                    all(all(RecoverOptions.HOSTS, RecoverOptions.SOURCES), all(List.of(BY), CLUSTER))),
             new AdminCommand(
                     "force-recover",
                     "begins a new history with this stopped node's log; 'recover' is simpler",
@@ -486,7 +498,8 @@ final class CommandCatalog {
                     "shows what can be restored from an archive",
                     "Shows each history with the states that can be restored. Between two ranges are entries that were never"
                             + " archived. Also names the keys of an encrypted archive, and the history that 'archive restore'"
-                            + " takes by default: the one that the configuration store names, or else the one that began last.",
+                            + " takes by default: the one that the configuration store names, or else the one that began last."
+                            + " For disposable instances, it ends with the releases and restores that the archive covers.",
                     all(all(ARCHIVE, List.of(ANY_GROUP)), CLUSTER)),
             new AdminCommand(
                     "archive verify",
@@ -498,8 +511,9 @@ final class CommandCatalog {
             new AdminCommand(
                     "archive restore",
                     "restores the newest or an earlier state from an archive",
-                    "Says what is lost. For disposable instances, it writes all groups or one into --database, and"
-                            + " keeps what it replaces; --store replaced restores that. With --to, it makes one group's"
+                    "Says what is lost. For disposable instances, it writes all groups or one into --database in"
+                            + " one transaction; --store replaced undoes that. It refuses another cluster's archive,"
+                            + " and a time whose state is not known. With --to, it makes one group's"
                             + " directory. Then start that node. On all others, move the"
                             + " group's directory away first, and keep _voter. It refuses while a node of the group runs,"
                             + " and overwrites nothing. If it was interrupted, run it again. It asks for the group's name if"
@@ -511,11 +525,13 @@ final class CommandCatalog {
                                     of("--to", DIRECTORY, "data directory of the node; not for disposable instances"),
                                     CommandOption.flag("--dry-run", "says what would be lost, and changes nothing"),
                                     CommandOption.flag(RecoverOptions.YES, "does not ask"),
+                                    RecoverOptions.COPY,
+                                    BY,
                                     SITE_LOST,
                                     of(
                                             "--at",
                                             "TIME|INDEX",
-                                            "state to restore, by time (2026-12-01T10:15Z or '2026-12-01 10:15:00 UTC') or index;"
+                                            "state to restore, by time (2026-12-01T10:15Z or '2026-12-01 11:15:00 +0100') or index;"
                                                     + " default: the newest one"),
                                     of(
                                             "--node",

@@ -221,6 +221,22 @@ final class Database {
         });
     }
 
+    /** Returns the names of the clusters in the configuration store. */
+    List<String> clusters() throws IOException {
+        try (Connection connection = connect(source)) {
+            try {
+                return clusters(connection, STORE_TABLE);
+            } catch (SQLException e) {
+                if (String.valueOf(e.getSQLState()).matches(NO_TABLE)) {
+                    return List.of();
+                }
+                throw e;
+            }
+        } catch (SQLException e) {
+            throw new IOException(unreadable(STORE_TABLE, e), e);
+        }
+    }
+
     /** Deletes the rows of the cluster's nodes. */
     void deleteMembers() throws IOException {
         delete(STORE_TABLE, " AND name LIKE 'm/%'");

@@ -57,7 +57,7 @@ final class Dispatcher {
 
     private ExitCode dispatch(List<String> words) throws IOException, RecoveryRefusedException, RefusedException {
         String verb = name.substring(name.indexOf(' ') + 1);
-        return switch (name.replaceFirst("^(map|counter|lock|session|drills|site|job) .*", "$1 *")) {
+        return switch (name.replaceFirst("^(map|lock|session|drills|site|job) .*", "$1 *")) {
             case "settings" -> print(arguments.describeSettings());
             case CommandCatalog.COMPLETION -> {
                 output.text(name, Usage.completion());
@@ -97,7 +97,9 @@ final class Dispatcher {
                 arguments.has("--resume")
                         ? new DrainCommand(access()).resume(drained(), output)
                         : new DrainCommand(access()).drain(drained(), output);
-            case "map *", "counter *", "lock *", "session *" -> SharedCommands.run(name, arguments, output, access());
+            case "map *", "counter list", "lock *", "session *" ->
+                SharedCommands.run(name, arguments, output, access());
+            case "counter set" -> new TableRestoreCommand(arguments, output, in).setCounter();
             case "drills *" -> new DrillCommands(arguments, output, access()).drills(verb);
             case "drill" -> new DrillCommands(arguments, output, groupAccess()).drill(group());
             case "site *" -> SiteCommands.run(verb, arguments, output, in, access());

@@ -3,6 +3,7 @@ package dev.handover.admin;
 import static dev.handover.admin.CommandOption.flag;
 import static dev.handover.admin.CommandOption.of;
 
+import dev.handover.replication.internal.recover.RestoreRequest;
 import java.util.List;
 
 /** The options of {@code recover} and {@code store move}. */
@@ -10,6 +11,9 @@ final class RecoverOptions {
     static final String YES = "--yes";
     private static final String IDS = "ID,...";
     static final long WAIT_SECONDS = 900;
+
+    static final CommandOption COPY =
+            flag(RestoreRequest.COPY, "for disposable instances: the archive is that of another cluster");
 
     /** The options of both commands. */
     static final List<CommandOption> HOSTS = List.of(
@@ -31,8 +35,16 @@ final class RecoverOptions {
             of("--lineage", IDS, "the history to use, if the command has found several of a group"),
             flag("--rolled-back", "the volumes or the store are snapshots: recover even if they fit together"),
             flag("--begin-empty", "groups of which no copy is left begin without data"),
+            COPY,
             flag("--dry-run", "compares the sources, and changes nothing"),
             flag(YES, "does not ask"));
 
     private RecoverOptions() {}
+
+    static void refuseCopy(Arguments arguments) {
+        if (arguments.has(RestoreRequest.COPY)) {
+            throw new IllegalArgumentException(
+                    RestoreRequest.COPY + " is for disposable instances. With data directories, name a --lineage");
+        }
+    }
 }

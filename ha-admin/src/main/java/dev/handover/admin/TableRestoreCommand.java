@@ -1,25 +1,31 @@
 package dev.handover.admin;
 
 import dev.handover.GroupId;
+import dev.handover.admin.internal.text.Escapes;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.RestoreHistory;
-import dev.handover.archive.RestorePlan;
 import dev.handover.archive.internal.database.ReplacedStates;
 import dev.handover.archive.internal.restore.WantedState;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.internal.recover.RefusalException;
+import dev.handover.replication.internal.recover.RestoreRequest;
 import dev.handover.replication.internal.recover.TableRestore;
+import dev.handover.replication.internal.recover.TableRestore.GroupChange;
 import dev.handover.shared.SharedCleanup;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The commands {@code archive restore} and {@code recover} for disposable instances, which write into the database. */
+/** The commands {@code archive restore}, {@code recover} and {@code counter set} for disposable instances. */
 final class TableRestoreCommand {
+    private static final GroupId SHARED = GroupId.of("shared");
+    private static final int MILLIS_DIGITS = 13;
+
     private final Arguments arguments;
     private final Output output;
     private final BufferedReader in;
@@ -33,57 +39,75 @@ final class TableRestoreCommand {
     ExitCode restore() throws IOException, RefusedException {
         Database.cluster(arguments); // a restore does not guess it
         try (ArchiveStore archive = Archives.open(arguments)) {
-            return run(archive, false);
+            return run(archive, new RestoreLines(arguments, arguments.required(Archives.OPTION), false));
         }
     }
 
     ExitCode recover(String place) throws IOException, RefusedException {
         try (ArchiveStore archive = Archives.open(place, arguments)) {
-            return run(archive, true);
+            return run(archive, new RestoreLines(arguments, place, true));
         }
     }
 
-    private ExitCode run(ArchiveStore archive, boolean onlyLost) throws IOException, RefusedException {
-        checkOptions(onlyLost);
+    private ExitCode run(ArchiveStore archive, RestoreLines lines) throws IOException, RefusedException {
+        checkOptions(lines.isRecovery());
         GroupId only = arguments.has("--group") ? GroupId.of(arguments.required("--group")) : null;
-        if (only == null && archive instanceof ReplacedStates) { // its states can be from different restores
-            throw new IllegalArgumentException(
-                    "--group is missing: undo a restore for each of its groups. States are kept of "
-                            + RestoreHistory.groups(archive));
-        }
         WantedState wanted = wanted(archive);
+        String user = new Operator(arguments).name();
         Database database = new Database(arguments);
+        boolean changes = !arguments.has("--dry-run");
         try (DatabaseStore store = database.store(true);
                 ArchiveStore table = database.archiveToWrite()) {
-            TableRestore restore = new TableRestore(store, table, wanted, output::say);
-            boolean changes = !arguments.has("--dry-run");
-            List<TableRestore.Step> steps = changes ? restore.plan(only, onlyLost) : restore.preview(only, onlyLost);
-            if (steps.isEmpty()) {
-                throw new RefusedException(
-                        onlyLost
-                                ? "no recovery is needed. Start an instance. 'archive restore' has earlier states"
-                                : "no group has a state to restore; check --store and --at. Nothing was changed");
-            }
-            announce(steps);
+            RestoreRequest request = new RestoreRequest(
+                    only, lines.isRecovery(), arguments.has(RestoreRequest.COPY), !changes, database.clusters());
+            TableRestore restore = TableRestore.plan(store, table, wanted, request, output::say);
+            announce(restore, store.cluster());
             if (archive instanceof ReplacedStates) {
                 output.say("All writes since the restore are discarded. The figures do not count them.");
             }
-
             if (changes) {
                 confirm(only);
                 restore.carryOut(
-                        steps,
+                        user,
                         SharedCleanup::new,
                         group -> new ArchiveProgress(
                                 group + ": restored", output, arguments.host().environment()));
             }
             output.print(
-                    "groups", steps.stream().map(step -> describe(step.plan())).toList());
-            output.say(changes ? done(steps, wanted.keptIn()) : "Nothing was changed.");
+                    "groups",
+                    restore.groups().stream().map(TableRestoreCommand::describe).toList());
+            output.say(changes ? done(restore.groups(), wanted.keptIn(), lines) : "Nothing was changed.");
             return ExitCode.DONE;
+        } catch (RefusalException e) {
+            throw new RefusedException(lines.explained(e));
+        }
+    }
+
+    /** Sets a counter of a restored group, before an instance can give out a number twice. */
+    ExitCode setCounter() throws IOException, RefusedException {
+        List<String> words = arguments.words();
+        if (words.size() != 2 || !words.get(1).matches("-?[0-9]{1,18}")) {
+            throw new IllegalArgumentException(
+                    "expected COUNTER and a number after 'counter set', as in 'counter set invoices 1200'; got "
+                            + words);
+        }
+        String counter = Escapes.parse(words.get(0));
+        long value = Long.parseLong(words.get(1));
+        GroupId group = arguments.has("--group") ? GroupId.of(arguments.required("--group")) : SHARED;
+        Database.findCluster(arguments);
+        Database database = new Database(arguments);
+        try (DatabaseStore store = database.store(false);
+                ArchiveStore table = database.archiveToWrite()) {
+            TableRestore.amend(store, table, group, SharedCleanup.settingCounter(counter, value, group.equals(SHARED)));
+            new Operator(arguments).record(store, "counter set", output);
         } catch (RefusalException e) {
             throw new RefusedException(String.valueOf(e.getMessage()));
         }
+        output.print(new CommandResult()
+                .with("group", group)
+                .with("counter", counter)
+                .with("value", value));
+        return ExitCode.DONE;
     }
 
     private void checkOptions(boolean onlyLost) {
@@ -110,9 +134,14 @@ final class TableRestoreCommand {
     private WantedState wanted(ArchiveStore archive) throws IOException {
         String at = arguments.get("--at");
         String lineages = arguments.get("--lineage");
-        Long index = at != null && at.matches("[0-9]{1,18}") ? Long.valueOf(at) : null;
-        if (index != null && !arguments.has("--group")) {
-            throw new IllegalArgumentException("--at " + at + " is an index of one group; add --group, or give a time");
+        Long number = at != null && at.matches("[0-9]{1,18}") ? Long.valueOf(at) : null;
+        Long index = arguments.has("--group") ? number : null;
+        if (at != null && number != null && index == null) {
+            if (at.length() != MILLIS_DIGITS) {
+                throw new IllegalArgumentException(
+                        "--at " + at + " is an index of one group; add --group, or give a time");
+            }
+            at = Instant.ofEpochMilli(number).toString(); // as the JSON of the operations page has it
         }
         return new WantedState(
                 ArchiveSettings.of(archive).withKeys(Archives.keys(arguments)),
@@ -124,18 +153,27 @@ final class TableRestoreCommand {
                 index,
                 at == null || index != null
                         ? null
-                        : ArchiveCommands.time(at, arguments.host().environment()));
+                        : RestoreTime.parse(at, arguments.host().environment().now()));
     }
 
-    private void announce(List<TableRestore.Step> steps) {
-        for (TableRestore.Step step : steps) {
-            RestorePlan plan = step.plan();
-            output.say("Group " + plan.group() + ", from history " + plan.lineage() + ": " + plan.loss() + ".");
-            output.say("  " + plan.firstEpoch().explanation());
+    private void announce(TableRestore restore, String cluster) throws IOException {
+        output.say("Cluster '" + cluster + "' gets " + restore.what() + ".");
+        for (GroupChange change : restore.groups()) {
+            output.say(
+                    change.loss().index() == 0
+                            ? "Group " + change.group() + " had not begun at that time, and becomes empty."
+                            : "Group " + change.group() + ", from history " + change.lineage() + ": " + change.loss()
+                                    + ".");
+            output.say("  " + change.firstEpoch().explanation());
         }
         output.say("These states are written into the database, for disposable instances. In shared state, all HTTP"
                 + " sessions, cache entries and held locks are removed. Counters go back, and outboxes send again what"
-                + " was pending then. Schedules and the wanted version stay as the database has them.");
+                + " was pending then. Schedules, pauses and the wanted version "
+                + (restore.recoveredRecords() == 0 ? "stay as the database has them." : "come from the last backup."));
+        if (restore.isNew()) {
+            output.say(
+                    "This database has no state of the cluster. If its instances use another one, check --database.");
+        }
     }
 
     private void confirm(@Nullable GroupId only) throws IOException, RefusedException {
@@ -150,23 +188,25 @@ final class TableRestoreCommand {
         }
     }
 
-    private static CommandResult describe(RestorePlan plan) {
+    private static CommandResult describe(GroupChange change) {
         return new CommandResult()
-                .with("group", plan.group())
-                .with("index", plan.loss().index())
-                .with("time", plan.loss().time())
-                .with("lostEntriesAtLeast", plan.loss().entries());
+                .with("group", change.group())
+                .with("index", change.loss().index())
+                .with("time", change.loss().time())
+                .with("lostEntriesAtLeast", change.loss().entries());
     }
 
-    private static String done(List<TableRestore.Step> steps, String keptIn) {
-        return "Done. Start the instances. If their archive still replaces the table, first set"
+    private static String done(List<GroupChange> changes, String keptIn, RestoreLines lines) {
+        return "Done. Raise each counter whose numbers must be unique, with "
+                + lines.line("counter set COUNTER HIGHEST_USED", Map.of())
+                + ". Then start the instances. If their archive still replaces the table, first set"
                 + " handover.archive.beside-table=true."
-                + (steps.stream().allMatch(TableRestore.Step::startsAtOnce)
+                + (changes.stream().allMatch(GroupChange::startsAtOnce)
                         ? ""
                         : " They first wait for the store lease and a margin, because no orderly stop is recorded.")
-                + (steps.stream().allMatch(step -> step.plan().replaced().isEmpty())
+                + (changes.stream().noneMatch(GroupChange::replaces)
                         ? ""
-                        : " To undo this within " + ReplacedStates.RETENTION.toDays()
-                                + " days, run 'archive restore --store " + keptIn + "' with each --group.");
+                        : " To undo this within " + ReplacedStates.RETENTION.toDays() + " days, run "
+                                + lines.line("archive restore", Map.of(Archives.OPTION, keptIn)) + ".");
     }
 }

@@ -135,7 +135,9 @@ class DisasterTableTest {
         assertThat(type(LOST, "yes", Admin.REFUSED)).contains("no recovery is needed");
         type(EARLIER, "yes", Admin.OK);
         type(EARLIER, "yes", Admin.OK);
+        type("counter set", "", Admin.OK);
         SharedState restored = start();
+        assertThat(restored.counter("invoices").add(1)).isEqualTo(1201);
         assertThat(restored.map("prices").get("tea")).isEqualTo("3");
         assertThat(restored.counter("bills").get()).isEqualTo(5);
         assertThat(REMOVED)
@@ -144,7 +146,7 @@ class DisasterTableTest {
         assertThat(restored.tryLock("mails", Duration.ZERO).token()).isGreaterThan(token);
         stop();
 
-        type(UNDO, "shared", Admin.OK);
+        type(UNDO, "yes", Admin.OK);
         assertThat(start().counter("bills").get()).isEqualTo(6);
 
         awaitArchive();

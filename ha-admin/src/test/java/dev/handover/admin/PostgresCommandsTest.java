@@ -267,8 +267,8 @@ class PostgresCommandsTest {
     }
 
     private Ran skip(String index) throws IOException {
-        String[] words = PageCommand.of(RUNBOOK, "log skip").local("G", "g", "8", index);
-        return Ran.with(Map.of("HA_ADMIN_DATABASE", url), "g\n", words);
+        String[] words = PageCommand.of(RUNBOOK, "log skip").local("G", "g", "8", index, "JDBC_URL", url);
+        return Ran.command("g\n", words);
     }
 
     private static Ran reset(String database, String typed, String... more) throws IOException {

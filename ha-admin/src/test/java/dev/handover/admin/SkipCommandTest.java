@@ -81,8 +81,11 @@ class SkipCommandTest {
     }
 
     private Ran skip(String typed, long index) throws IOException {
-        String[] words =
-                PageCommand.of("operations/runbook.md", "log skip").local("G", "g", "8", String.valueOf(index));
+        String[] words = PageCommand.all("operations/runbook.md").stream()
+                .filter(command -> command.line().matches("log skip .* 8"))
+                .findFirst()
+                .orElseThrow()
+                .local("G", "g", "8", String.valueOf(index));
         return Ran.with(Map.of("HA_ADMIN_ZOOKEEPER", zooKeeper.connectString()), typed, words);
     }
 

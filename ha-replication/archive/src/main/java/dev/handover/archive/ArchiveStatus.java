@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param shared which other cluster archives a group with the same name in the same place, and what to do; empty if
  *     none is known. Only the node that uploads knows it
  * @param interval the setting {@link ArchiveSettings#interval}: an age up to it is normal
+ * @param fromBeginning whether {@code restorableSince} is the time of the group's first entry, so that it had no earlier
+ *     state
  */
 public record ArchiveStatus(
         GroupId group,
@@ -38,7 +40,36 @@ public record ArchiveStatus(
         String problem,
         @Nullable Duration age,
         String shared,
-        Duration interval) {
+        Duration interval,
+        boolean fromBeginning) {
+    /** Creates the status of an archive that is not known to begin with the group. */
+    public ArchiveStatus(
+            GroupId group,
+            boolean uploads,
+            long archivedIndex,
+            @Nullable Long behind,
+            @Nullable Instant restorableSince,
+            @Nullable Instant completeUntil,
+            int damaged,
+            String problem,
+            @Nullable Duration age,
+            String shared,
+            Duration interval) {
+        this(
+                group,
+                uploads,
+                archivedIndex,
+                behind,
+                restorableSince,
+                completeUntil,
+                damaged,
+                problem,
+                age,
+                shared,
+                interval,
+                false);
+    }
+
     /** Creates the status of an archive with an interval of one second. */
     public ArchiveStatus(
             GroupId group,

@@ -93,6 +93,40 @@ public final class ArchivedState {
         return point == null || point.index() == 0 ? null : new ArchivedState(objects, point, null);
     }
 
+    /**
+     * The last entry that a history has of a time.
+     *
+     * @param isFollowed whether it has the next entry, too, which is then a later one
+     */
+    public record Moment(SnapshotPosition position, boolean isFollowed) {}
+
+    /**
+     * Finds the last state of a history until a time; null if it has none.
+     *
+     * @throws RestoreRefusedException if a key is wrong
+     */
+    public static @Nullable Moment until(ArchiveSettings archive, GroupId group, UUID lineage, Instant time)
+            throws IOException, RestoreRefusedException {
+        ArchiveStore store = ArchiveStores.timeLimited(archive.store());
+        RestoreObjects objects = new RestoreObjects(store, archive.keys(), bytes -> {});
+        ArchiveHistory history = objects.retries().call(() -> ArchiveHistory.list(store, group, lineage));
+        if (history.hole() != null) { // objects may have been merged during the listing
+            history = objects.listAgain(history);
+        }
+        objects.checkKeys(group, List.of(history));
+        RestorePoint point = RestorePoint.lastUntil(objects, history, time.toEpochMilli());
+        return point == null
+                ? null
+                : new Moment(
+                        new SnapshotPosition(point.index(), point.epoch(objects), point.timeMillis()),
+                        history.coveredTo(point.index() + 1) > point.index());
+    }
+
+    /** Returns the store with a time limit for each operation. */
+    public static ArchiveStore timeLimited(ArchiveStore store) {
+        return ArchiveStores.timeLimited(store);
+    }
+
     /** Returns the time of the data in the reason of a restored group's first configuration; null for other reasons. */
     public static @Nullable Instant restoredTime(String reason) {
         Matcher loss =

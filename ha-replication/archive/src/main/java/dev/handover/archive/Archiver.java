@@ -143,6 +143,21 @@ public final class Archiver implements AutoCloseable {
         });
     }
 
+    /** Work that needs the store, and may block. */
+    @FunctionalInterface
+    public interface StoreTask {
+        /** Does the work. The store's operations have time limits. */
+        void run(ArchiveStore store) throws IOException;
+    }
+
+    /** Runs a task on one of the threads for uploads. */
+    public CompletableFuture<Boolean> run(StoreTask task) {
+        return inBackground(() -> {
+            task.run(store);
+            return true;
+        });
+    }
+
     private <T> CompletableFuture<T> inBackground(Retries.Request<T> request) {
         CompletableFuture<T> answer = environment.newFuture();
         try {

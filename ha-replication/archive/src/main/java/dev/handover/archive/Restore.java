@@ -6,7 +6,6 @@ import dev.handover.NodeId;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ObjectReader;
-import dev.handover.archive.internal.maintenance.KeyCheck;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.replication.recovery.FirstEpoch;
 import dev.handover.replication.recovery.NewHistory;
@@ -169,11 +168,7 @@ public final class Restore {
                 keys,
                 group,
                 next.configuration().map(Configuration::lineage).orElse(null));
-        List<String> wrong = objects.retries().call(() -> KeyCheck.wrong(store, keys.ring(), group, histories));
-        if (!wrong.isEmpty()) {
-            throw new RestoreRefusedException("the key '" + String.join("', '", wrong)
-                    + "' is another one than the archive of group " + group + " was encrypted with under this name");
-        }
+        objects.checkKeys(group, histories);
         RestorePoint point = RestorePoint.find(objects, group, histories, new RestorePoint.Wanted(lineage, index, time))
                 .replayed(replayed);
         if (time != null) {

@@ -1,12 +1,15 @@
 package dev.handover.archive;
 
+import dev.handover.GroupId;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ObjectReader;
+import dev.handover.archive.internal.maintenance.KeyCheck;
 import dev.handover.internal.Environment;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.function.LongConsumer;
 
 /** Opens objects for a restore. */
@@ -42,6 +45,15 @@ final class RestoreObjects {
             throw new RestoreFailedException(keys.ring().missing(name, key));
         }
         return reader;
+    }
+
+    /** Refuses keys that have the right name, and do not decrypt these histories. */
+    void checkKeys(GroupId group, List<ArchiveHistory> histories) throws IOException, RestoreRefusedException {
+        List<String> wrong = retries.call(() -> KeyCheck.wrong(store, keys.ring(), group, histories));
+        if (!wrong.isEmpty()) {
+            throw new RestoreRefusedException("the key '" + String.join("', '", wrong)
+                    + "' is another one than the archive of group " + group + " was encrypted with under this name");
+        }
     }
 
     ArchiveHistory listAgain(ArchiveHistory history) throws IOException {

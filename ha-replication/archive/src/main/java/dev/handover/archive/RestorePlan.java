@@ -5,7 +5,6 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.archive.internal.format.ArchiveHistory;
-import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.SpareSetting;
 import dev.handover.replication.recovery.CommittedPosition;
@@ -16,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -115,19 +113,7 @@ public final class RestorePlan {
      * epoch is newer, and then the one with more entries. Reads one object of the archive.
      */
     public long lastEpoch() throws IOException {
-        RestoreObjects objects = restore.objects(bytes -> {});
-        ArchiveHistory.Stored snapshot = point.history().snapshots().get(point.index());
-        if (snapshot != null
-                && point.history().cover(point.index(), point.index()).isEmpty()) {
-            try (ObjectReader in = objects.open(snapshot)) {
-                return Objects.requireNonNull(in.header().snapshot(), "snapshot")
-                        .position()
-                        .epoch();
-            }
-        }
-        try (RestoreEntries entries = new RestoreEntries(objects, point.history(), point.index(), point.index())) {
-            return Objects.requireNonNull(entries.next(), "entry").epoch();
-        }
+        return point.epoch(restore.objects(bytes -> {}));
     }
 
     RestorePoint point() {

@@ -4,10 +4,12 @@ import dev.handover.GroupId;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Range;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
+import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.replication.protocol.LogEntry;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,21 @@ record RestorePoint(ArchiveHistory history, long index, long timeMillis, boolean
 
     RestorePoint replayed(boolean value) {
         return new RestorePoint(history, index, timeMillis, value);
+    }
+
+    /** Reads the epoch of the entry. */
+    long epoch(RestoreObjects objects) throws IOException {
+        Stored snapshot = history.snapshots().get(index);
+        if (snapshot != null && history.cover(index, index).isEmpty()) {
+            try (ObjectReader in = objects.open(snapshot)) {
+                return Objects.requireNonNull(in.header().snapshot(), "snapshot")
+                        .position()
+                        .epoch();
+            }
+        }
+        try (RestoreEntries entries = new RestoreEntries(objects, history, index, index)) {
+            return Objects.requireNonNull(entries.next(), "entry").epoch();
+        }
     }
 
     /** The requested state. At most one of index and time is given; neither means the newest state. */
@@ -174,7 +191,7 @@ record RestorePoint(ArchiveHistory history, long index, long timeMillis, boolean
      * Returns the state after the last entry that was written until this time, even if later entries are missing; null
      * if there is none.
      */
-    private static @Nullable RestorePoint lastUntil(RestoreObjects objects, ArchiveHistory history, long millis)
+    static @Nullable RestorePoint lastUntil(RestoreObjects objects, ArchiveHistory history, long millis)
             throws IOException {
         Range last = null;
         for (Range range : history.ranges()) {

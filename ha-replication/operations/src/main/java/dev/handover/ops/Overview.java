@@ -43,6 +43,7 @@ final class Overview {
     private final PeerReports peers;
     private final ActionHistory actions;
     private final GuardRows guards = new GuardRows();
+    private final BackupRecord backup;
     private final List<Refresh> reads;
     private volatile String name;
     private volatile String version = "";
@@ -57,7 +58,9 @@ final class Overview {
         started = environment.now();
         wantedUntilNanos = environment.nanoTime();
         name = OpsChannels.of(node).cluster();
+        backup = new BackupRecord(node, environment);
         reads = List.of(
+                new Refresh(environment, Duration.ofSeconds(5), backup::read),
                 new Refresh(environment, Duration.ofSeconds(2), peers::refresh),
                 new Refresh(environment, Duration.ofSeconds(5), actions::read),
                 new Refresh(environment, Duration.ofSeconds(5), JobBoard.of(node)::refresh));
@@ -76,6 +79,7 @@ final class Overview {
     void tick() {
         guards.tick(environment.nanoTime());
         actions.save();
+        backup.noteStart(version, started);
         Instant since = storeAwaySince;
         storeAwaySince = node.storeStatus().reachable() ? null : Objects.requireNonNullElseGet(since, environment::now);
         if (environment.nanoTime() - wantedUntilNanos < 0) {
@@ -123,7 +127,7 @@ final class Overview {
         NodeColours.of(node).views().forEach(view -> rows.addAll(ReleaseRows.of(view, hosts)));
         rows.addAll(JobRows.of(jobs, hosts));
         rows.addAll(GuardRows.sum(reported));
-        rows.addAll(BackupRows.of(archives(), profile().map(Profile::archive).orElse("")));
+        rows.addAll(BackupRows.of(archives(), profile().map(Profile::archive).orElse(""), backup.since()));
         rows.addAll(Row.select(reported, Changes.TABLE));
         rows.addAll(Changes.of(node.continuity().knownIncidents(), hosts));
         if (NodeColours.of(node).isEmpty()) {

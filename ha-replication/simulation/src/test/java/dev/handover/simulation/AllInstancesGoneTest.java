@@ -17,6 +17,7 @@ import dev.handover.continuity.Failure;
 import dev.handover.continuity.Proof;
 import dev.handover.continuity.Targets;
 import dev.handover.replication.database.DatabaseStore;
+import dev.handover.replication.internal.recover.RestoreRequest;
 import dev.handover.replication.internal.recover.TableRestore;
 import dev.handover.shared.SharedCleanup;
 import dev.handover.takeover.bluegreen.BlueGreen;
@@ -105,12 +106,10 @@ class AllInstancesGoneTest {
         DataSource source = fleet.database.dataSource(fleet.simulator.world());
         try (DatabaseStore store = new DatabaseStore(source, "shop");
                 ArchiveStore table = new DatabaseArchiveStore(source, "shop")) {
-            TableRestore restore =
-                    new TableRestore(store, table, WantedState.newest(ArchiveSettings.of(table)), remark -> {});
-            restore.carryOut(
-                    restore.plan(RestoreHistory.groups(table).get(0), false),
-                    SharedCleanup::new,
-                    group -> progress -> {});
+            RestoreRequest request =
+                    new RestoreRequest(RestoreHistory.groups(table).get(0), false, false, false, List.of());
+            TableRestore.plan(store, table, WantedState.newest(ArchiveSettings.of(table)), request, remark -> {})
+                    .carryOut("operator", SharedCleanup::new, group -> progress -> {});
             ReplacedStates scratch = new ReplacedStates(table, "rehearsal");
             scratch.asScratch();
             scratch.putIfAbsent("copy", InputStream.nullInputStream());

@@ -9,6 +9,7 @@ import dev.handover.archive.internal.database.ReplacedStates;
 import dev.handover.archive.internal.restore.WantedState;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.internal.recover.RefusalException;
+import dev.handover.replication.internal.recover.RestoreRequest;
 import dev.handover.replication.internal.recover.TableRestore;
 import dev.handover.shared.SharedCleanup;
 import dev.handover.simulation.Disturbances.Kind;
@@ -127,9 +128,9 @@ final class RestoreIntoDatabase implements Procedure {
                         ? world.leadingSite().archive.settings(session.process)
                         : ArchiveSettings.of(
                                 source == Source.TABLE ? table : new ReplacedStates(table, ReplacedStates.LOCATION));
-                TableRestore restore =
-                        new TableRestore(store, table, new WantedState(archive, List.of(), null, time), world::note);
-                restore.carryOut(restore.plan(null, onlyLost), SharedCleanup::new, group -> progress -> {});
+                WantedState wanted = new WantedState(archive, List.of(), null, time);
+                TableRestore.plan(store, table, wanted, RestoreRequest.all(onlyLost), world::note)
+                        .carryOut("operator", SharedCleanup::new, group -> progress -> {});
                 return true;
             } catch (RefusalException e) {
                 throw new IOException(e.getMessage(), e);

@@ -489,6 +489,7 @@ public final class GroupArchiver implements UploadProgress {
                 problem.isEmpty() ? maintenance.problem() : problem,
                 age,
                 maintenance.shared(),
-                group.settings().interval());
+                group.settings().interval(),
+                range != null && range.from() == 0);
     }
 }

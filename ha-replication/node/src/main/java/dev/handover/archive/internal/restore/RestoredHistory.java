@@ -1,5 +1,6 @@
 package dev.handover.archive.internal.restore;
 
+import dev.handover.GroupId;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.ArchivedState;
@@ -19,12 +20,19 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * A new history that was written from the state of a plan. It counts only when a register names it.
+ * A new history that was written from an archived state. It counts only when a register names it.
  *
  * @param index its last entry, after a barrier of the new epoch and the commands of the cleanup
  */
 public record RestoredHistory(UUID lineage, long epoch, long index) {
-    /** Writes the history into the table, or into the scratch folder of a rehearsal. Blocks. */
+    /** A state that can be copied. */
+    @FunctionalInterface
+    public interface Source {
+        /** Gives an empty target the state. Blocks. */
+        void copyTo(ArchivedState.Target target) throws IOException;
+    }
+
+    /** Writes the state of a plan. */
     public static RestoredHistory write(
             RestorePlan plan,
             long epoch,
@@ -33,20 +41,39 @@ public record RestoredHistory(UUID lineage, long epoch, long index) {
             Environment environment,
             Consumer<RestoreProgress> progress)
             throws IOException {
+        Source source = writer -> ArchivedState.copy(plan, writer, progress);
+        return write(plan.group(), source, plan.loss().index(), epoch, target, cleanup, environment);
+    }
+
+    /**
+     * Writes the history into the table, or into the scratch folder of a rehearsal. Blocks.
+     *
+     * @param last the last entry of the source; 0 for an empty state
+     */
+    public static RestoredHistory write(
+            GroupId group,
+            Source source,
+            long last,
+            long epoch,
+            ArchiveStore target,
+            RestoreCleanup cleanup,
+            Environment environment)
+            throws IOException {
         UUID lineage = environment.randomUuid();
-        HistoryWriter writer = new HistoryWriter(environment, target, plan.group(), lineage);
-        ArchivedState.copy(plan, writer, progress);
+        HistoryWriter writer = new HistoryWriter(environment, target, group, lineage);
+        source.copyTo(writer);
         writer.flush();
 
         // It is read back in the way of a starting instance.
-        ArchivedState written = ArchivedState.newest(ArchiveSettings.of(target), plan.group(), lineage, Long.MAX_VALUE);
-        if (written == null || written.index() != plan.loss().index()) {
-            throw new IOException("the copy of group " + plan.group() + " in " + target.location()
+        ArchivedState written = ArchivedState.newest(ArchiveSettings.of(target), group, lineage, Long.MAX_VALUE);
+        if ((written == null ? 0 : written.index()) != last) {
+            throw new IOException("the copy of group " + group + " in " + target.location()
                     + " was deleted while it was written. Stop all instances, and repeat the command");
+        } else if (written != null) {
+            written.copyTo(new Reading(cleanup), 0);
         }
-        written.copyTo(new Reading(cleanup), 0);
 
-        long index = written.index() + 1;
+        long index = last + 1;
         long millis = Math.max(writer.end().timestamp(), environment.currentTimeMillis());
         writer.append(List.of(LogEntry.barrier(index, epoch, millis)));
         for (Iterator<byte[]> commands = cleanup.commands(index + 1).iterator(); commands.hasNext(); ) {

@@ -8,6 +8,7 @@ import dev.handover.archive.ArchiveStatus;
 import dev.handover.archive.Archiver;
 import dev.handover.archive.NewestEntries;
 import dev.handover.archive.internal.upload.UploadProgress;
+import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.internal.context.GroupExtension;
 import dev.handover.replication.internal.node.NodeExtension;
 import dev.handover.replication.internal.node.NodeRuntime;
@@ -27,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Attaches the archive to a node. Any thread. */
 public final class ArchiveExtension implements NodeExtension {
@@ -40,6 +42,9 @@ public final class ArchiveExtension implements NodeExtension {
     private final SharedResources resources;
     private final ArchiveSettings settings;
     private final Archiver archiver;
+    /** Null unless this is a disposable node's archive outside its database. */
+    private final @Nullable ClusterArchiver records;
+
     private final Map<GroupId, UploadProgress> progress = new ConcurrentHashMap<>();
     private final List<Registration> watches = new CopyOnWriteArrayList<>();
 
@@ -50,6 +55,11 @@ public final class ArchiveExtension implements NodeExtension {
         resources = SharedResources.of(node.environment());
         resources.share(settings.store());
         archiver = new Archiver(node.self(), directory, settings, node.events()::publish);
+        records = node.options().isDisposable()
+                        && settings.equals(node.options().persistence().outside())
+                        && node.configurationStore() instanceof DatabaseStore database
+                ? new ClusterArchiver(node, database, archiver, settings.keys())
+                : null;
     }
 
     /** Returns the address of the archive. */
@@ -99,6 +109,9 @@ public final class ArchiveExtension implements NodeExtension {
             }));
         }
         archiver.start();
+        if (records != null) {
+            records.start();
+        }
     }
 
     @Override
@@ -114,7 +127,7 @@ public final class ArchiveExtension implements NodeExtension {
                 replica.board()::commitIndex,
                 replica.board()::lastIndex,
                 one -> progress.put(replica.group(), one)));
-        return new OfGroup(archiver, progress, replica.group(), newest);
+        return new OfGroup(archiver, records, progress, replica.group(), newest);
     }
 
     /** Archives what the replicas know to be committed, because all nodes may be stopping. */
@@ -128,6 +141,9 @@ public final class ArchiveExtension implements NodeExtension {
     @Override
     public void beforeThreadsEnd() {
         watches.forEach(Registration::close);
+        if (records != null) {
+            records.close();
+        }
         archiver.close();
         if (resources.release(settings.store())) {
             archiver.closeStore();
@@ -135,7 +151,11 @@ public final class ArchiveExtension implements NodeExtension {
     }
 
     private record OfGroup(
-            Archiver archiver, Map<GroupId, UploadProgress> progress, GroupId group, NewestEntries newest)
+            Archiver archiver,
+            @Nullable ClusterArchiver records,
+            Map<GroupId, UploadProgress> progress,
+            GroupId group,
+            NewestEntries newest)
             implements GroupExtension, GroupExtension.Backup {
         @Override
         public void committed(List<LogEntry> entries) {
@@ -146,6 +166,9 @@ public final class ArchiveExtension implements NodeExtension {
         @Override
         public void led(LogEntry barrier, long appliedIndex) {
             archiver.wake();
+            if (records != null) {
+                records.look();
+            }
         }
 
         @Override

@@ -2,258 +2,359 @@ package dev.handover.replication.internal.recover;
 
 import dev.handover.Configuration;
 import dev.handover.GroupId;
-import dev.handover.Registration;
-import dev.handover.ReplicaId;
+import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.ArchivedState;
-import dev.handover.archive.RestoreHistory;
-import dev.handover.archive.RestorePlan;
+import dev.handover.archive.RestoreLoss;
 import dev.handover.archive.RestoreProgress;
-import dev.handover.archive.RestoreRefusedException;
+import dev.handover.archive.internal.cluster.ClusterBackup;
+import dev.handover.archive.internal.cluster.ClusterHistory;
+import dev.handover.archive.internal.cluster.RestoreEntry;
+import dev.handover.archive.internal.cluster.RestoreEntry.Change;
+import dev.handover.archive.internal.cluster.RestoreEntry.State;
 import dev.handover.archive.internal.database.ReplacedStates;
-import dev.handover.archive.internal.restore.HistoryWriter;
 import dev.handover.archive.internal.restore.RestoredHistory;
 import dev.handover.archive.internal.restore.WantedState;
-import dev.handover.coordination.Member;
 import dev.handover.internal.Environment;
-import dev.handover.io.IoErrors;
 import dev.handover.replication.database.DatabaseStore;
+import dev.handover.replication.database.internal.DatabaseIdentity;
+import dev.handover.replication.database.internal.DatabaseOrigin;
 import dev.handover.replication.internal.RestoreCleanup;
-import dev.handover.replication.protocol.FeatureLevels;
-import dev.handover.replication.recovery.GroupRemoval;
+import dev.handover.replication.internal.recover.ArchiveOrigin.Kind;
+import dev.handover.replication.internal.recover.RefusalException.Offer;
+import dev.handover.replication.internal.recover.RestoreSteps.Step;
+import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.SnapshotPosition;
+import dev.handover.replication.recovery.FirstEpoch;
 import dev.handover.replication.recovery.SkippedEntries;
-import dev.handover.replication.register.GroupRecord;
-import dev.handover.replication.register.Register;
-import dev.handover.replication.register.RegisterChange;
-import dev.handover.replication.register.internal.DisposableGroup;
-import dev.handover.replication.register.internal.RestartRules;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Restores disposable groups into their database (D10). It writes a new history of each group into the archive's table,
- * and then names them in the registers. The next instance continues from there as after any other stop, so this class
- * never starts a replica. Planning changes nothing, and an interrupted restore can be repeated. Blocks; not
- * thread-safe.
+ * Restores disposable groups into their database (D10). It writes a new history of each group into the archive's table.
+ * One transaction then names them in the registers, and adds the restore to the cluster's history. The next instance
+ * continues from there as after any other stop, so this class never starts a replica. Blocks; not thread-safe.
  */
 public final class TableRestore {
     /**
-     * The restore of one group.
+     * What a restore does to one group.
      *
-     * @param seen null if the register is empty
+     * @param lineage the history from which the state comes
      * @param startsAtOnce whether the last instance has stopped in order, so that no store lease can be left
+     * @param replaces whether the database has a state of the group
      */
-    public record Step(RestorePlan plan, RestartRules.@Nullable State seen, boolean startsAtOnce) {}
+    public record GroupChange(
+            GroupId group,
+            UUID lineage,
+            RestoreLoss loss,
+            FirstEpoch firstEpoch,
+            boolean startsAtOnce,
+            boolean replaces) {}
 
     private final Environment environment;
-    private final DatabaseStore store;
-    private final ArchiveStore table;
+    private final RestoreSources sources;
     private final WantedState wanted;
+    private final RestoreRequest request;
     private final Consumer<String> remarks;
+    private final ArchiveOrigin origin;
+    private final RecordRecovery records;
+    /** The restores that this one undoes, the last one first. */
+    private final List<RestoreEntry> undone;
 
-    /** Creates a restore, which closes neither store. */
-    public TableRestore(DatabaseStore store, ArchiveStore table, WantedState wanted, Consumer<String> remarks) {
-        environment = store.environment();
-        this.store = store;
-        this.table = table;
-        this.wanted = wanted;
+    private final List<Step> steps;
+    private final SortedMap<String, byte[]> lostRecords;
+
+    private TableRestore(RestoreSources sources, RestoreRequest request, Consumer<String> remarks) throws IOException {
+        this.sources = sources;
+        this.request = request;
         this.remarks = remarks;
+        environment = sources.store.environment();
+        wanted = sources.wanted;
+        GroupId only = request.only();
+        Set<GroupId> groups = new TreeSet<>(only == null ? sources.archivedGroups() : List.of(only));
+        if (groups.isEmpty()) {
+            throw new RefusalException(
+                    wanted.archive().store() instanceof ReplacedStates
+                            ? "the database has no state that a restore of cluster '" + sources.store.cluster()
+                                    + "' has replaced; its clusters are " + request.clusters()
+                            : "nothing is archived in "
+                                    + wanted.archive().store().location() + "; check the directory or prefix");
+        } else if (only == null) {
+            groups.addAll(sources.answer(sources.store.groups()));
+        }
+        if (!request.isPreview()) {
+            sources.checkNothingRuns(groups);
+        }
+        origin = OriginCheck.run(sources, request, remarks);
+        records = new RecordRecovery(sources, origin);
+        undone = undone();
+        RestoreSteps finder = new RestoreSteps(sources, request, origin, remarks);
+        steps = undone.isEmpty() ? finder.fromArchive(groups) : finder.before(undone);
+        boolean hasLost = origin.kind() == Kind.LOST
+                || request.onlyLost()
+                || steps.stream().anyMatch(Step::isOutdated);
+        lostRecords = hasLost ? records.lost() : new TreeMap<>();
+        checkHasEffect();
     }
 
     /**
-     * Finds the states. A refusal names the problems of all groups.
+     * Finds the states, and changes nothing. Closes neither store.
      *
-     * @param only null for all groups
-     * @param onlyLost whether to leave the groups of which the database has all that the archive has
+     * @throws RefusalException if the result would not be what is asked for
      */
-    public List<Step> plan(@Nullable GroupId only, boolean onlyLost) throws IOException {
-        return plan(only, onlyLost, false);
+    public static TableRestore plan(
+            DatabaseStore store,
+            ArchiveStore table,
+            WantedState wanted,
+            RestoreRequest request,
+            Consumer<String> remarks)
+            throws IOException {
+        return new TableRestore(new RestoreSources(store, table, wanted), request, remarks);
     }
 
-    /** Does the same while instances may run. The steps are only to be shown. */
-    public List<Step> preview(@Nullable GroupId only, boolean onlyLost) throws IOException {
-        return plan(only, onlyLost, true);
-    }
-
-    private List<Step> plan(@Nullable GroupId only, boolean onlyLost, boolean isPreview) throws IOException {
-        Set<GroupId> groups = new TreeSet<>(
-                only == null ? RestoreHistory.groups(wanted.archive().store()) : List.of(only));
-        if (groups.isEmpty()) {
-            throw new RefusalException("nothing is archived in "
-                    + wanted.archive().store().location() + "; check the directory or prefix");
-        } else if (only == null) {
-            groups.addAll(answer(store.groups()));
+    /** Restores between which no instance has served count as one, so that a repetition does not hide the original. */
+    private List<RestoreEntry> undone() throws IOException {
+        List<RestoreEntry> found = new ArrayList<>();
+        ArchiveStore archive = wanted.archive().store();
+        GroupId only = request.only();
+        if (!(archive instanceof ReplacedStates)) {
+            return found;
         }
-        if (!isPreview) {
-            checkNothingRuns(groups);
-        }
-        List<Step> steps = new ArrayList<>();
-        List<String> problems = new ArrayList<>();
-        Set<UUID> unknown = new TreeSet<>(wanted.lineages());
-        for (GroupId group : groups) {
-            List<RestoreHistory> histories = wanted.histories(group);
-            histories.forEach(history -> unknown.remove(history.lineage()));
-            try {
-                plan(group, histories, only != null, onlyLost).ifPresent(steps::add);
-            } catch (RestoreRefusedException | RefusalException | WantedState.UndecidedException e) {
-                problems.add(String.valueOf(e.getMessage()));
+        boolean isChosen = wanted.index() != null
+                || wanted.time() != null
+                || !wanted.lineages().isEmpty();
+        List<RestoreEntry> all = isChosen ? List.of() : origin.restores();
+        for (int i = all.size() - 1;
+                i >= 0 && (found.isEmpty() || all.get(i + 1).continues());
+                i--) {
+            RestoreEntry restore = all.get(i);
+            boolean isFirst = restore.keptIn().equals(archive.location())
+                    && (only == null
+                            ? !restore.changes().isEmpty()
+                            : restore.change(only).isPresent());
+            if (isFirst || !found.isEmpty()) {
+                found.add(restore);
             }
         }
-        unknown.forEach(lineage -> problems.add("the archive has no history " + lineage + " of " + groups));
-        if (!problems.isEmpty()) {
-            throw new RefusalException(String.join(". Also, ", problems) + ". Nothing was changed"
-                    + (only == null ? ". 'archive restore --group' restores a single group" : ""));
-        }
-        return steps;
-    }
-
-    private Optional<Step> plan(GroupId group, List<RestoreHistory> histories, boolean isNamed, boolean onlyLost)
-            throws IOException, RestoreRefusedException {
-        Register register = answer(store.registers().read(GroupRecord.name(group)));
-        RestartRules.State seen = RestartRules.State.of(register);
-        if (seen == null && register.content() != null) {
+        if (found.isEmpty() && only == null) { // the states can be from different restores
             throw new RefusalException(
-                    "group " + group + " has nodes with data directories, so its restore needs --group and --to");
+                    "--group is missing: " + (isChosen ? "a state is chosen" : "an earlier release's restore is undone")
+                            + " for one group at a time. Nothing was changed",
+                    sources.archivedGroups().stream()
+                            .map(group -> new Offer("For group " + group, Map.of("--group", group.value()), true))
+                            .toList());
         }
-        Configuration stored = seen == null ? null : seen.configuration();
-        String unchanged = isNamed ? "" : whyUnchanged(group, stored, histories);
-        if (unchanged.isEmpty()
-                && onlyLost
-                && seen != null
-                && stored != null
-                && !new TableState(table, group, stored, seen.group()).isBehind(histories.get(0))) {
-            unchanged = "the database has its newest state";
-        }
-        if (!unchanged.isEmpty()) {
-            remarks.accept("Group " + group + " stays as it is: " + unchanged + ".");
-            return Optional.empty();
-        }
-        boolean isOutdated =
-                stored != null && !histories.isEmpty() && histories.get(0).epoch() > stored.epoch();
-        boolean isElection = stored == null && !isNamed && ArchivedState.hasOnlyBarriers(wanted.archive(), group);
-        RestorePlan plan =
-                (isElection ? WantedState.newest(wanted.archive()) : wanted).plan(group, store, histories, isOutdated);
-        return Optional.of(new Step(plan, seen, seen != null && seen.group().isClosed() && !isOutdated));
+        return found;
     }
 
-    /** Returns why a restore of all groups leaves this one out; empty if it does not. */
-    private String whyUnchanged(GroupId group, @Nullable Configuration stored, List<RestoreHistory> histories)
-            throws IOException {
-        Instant time = wanted.time();
-        if (histories.isEmpty()) {
-            return "the archive has nothing of it";
-        } else if (stored == null) {
-            return answer(GroupRemoval.wasCarriedOut(store, group)) ? "it was removed" : "";
-        } else if (ArchivedState.hasOnlyBarriers(wanted.archive(), group)) {
-            return "the archive has no command of it";
+    private void checkHasEffect() throws IOException {
+        if (steps.isEmpty() && (lostRecords.isEmpty() || !request.onlyLost())) {
+            throw new RefusalException(
+                    request.onlyLost()
+                            ? "no recovery is needed. Start an instance. 'archive restore' has earlier states"
+                            : "no group has a state to restore; check --store and --at. Nothing was changed");
         }
-        List<RestoreHistory.States> first = histories.get(histories.size() - 1).states();
-        boolean beganLater = time != null
-                && !first.isEmpty()
-                && first.get(0).from() == 0
-                && first.get(0).fromTime().isAfter(time);
-        return beganLater ? "it began after that time, at " + first.get(0).fromTime() : "";
-    }
-
-    private void checkNothingRuns(Collection<GroupId> groups) throws IOException {
-        CompletableFuture<List<Member>> members = environment.newFuture();
-        Registration watch = store.membership().watch(members::complete);
-        try {
-            List<String> running = answer(members).stream()
-                    .filter(member -> groups.stream().anyMatch(member.logs()::containsKey))
-                    .map(member -> member.node() + " at " + member.host() + ":" + member.port())
-                    .toList();
-            if (!running.isEmpty()) {
-                throw new RefusalException("the instances " + running + " still run. Stop them, and repeat the command;"
-                        + " a killed one counts as running for about 20 s. Nothing was changed");
-            }
-        } finally {
-            watch.close();
-        }
-    }
-
-    /** Makes the changes. All copies are complete before the first group changes. */
-    public void carryOut(
-            List<Step> steps, Supplier<RestoreCleanup> cleanups, Function<GroupId, Consumer<RestoreProgress>> progress)
-            throws IOException {
-        List<RestoredHistory> written = new ArrayList<>();
+        boolean hasEntries = false;
         for (Step step : steps) {
-            keepReplaced(step);
-            RestartRules.State seen = step.seen();
-            DisposableGroup.Notice notice = seen == null ? null : seen.group().notice();
-            long epoch = Math.max(step.plan().firstEpoch().epoch(), notice == null ? 0 : notice.lostEpoch() + 1);
-            written.add(RestoredHistory.write(
-                    step.plan(),
-                    epoch,
-                    table,
-                    cleanups.get(),
-                    environment,
-                    progress.apply(step.plan().group())));
+            hasEntries |= step.state().loss().index() > 0
+                    && (sources.hasArchivedCommands(step.group())
+                            || sources.state(step.group()).stored() != null);
         }
-        checkNothingRuns(steps.stream().map(step -> step.plan().group()).toList());
-        for (int i = 0; i < steps.size(); i++) {
-            begin(steps.get(i), written.get(i));
+        if (!hasEntries && wanted.time() != null) {
+            throw new RefusalException("no group had a state at " + wanted.time()
+                    + "; 'archive list' shows the times that can be restored. Nothing was changed");
         }
     }
 
-    /** The result of a restore that no instance has used is not kept, so a repetition does not hide the original. */
-    private void keepReplaced(Step step) throws IOException {
-        RestartRules.State seen = step.seen();
-        Configuration stored = seen == null ? null : seen.configuration();
-        if (seen != null && stored != null && !stored.leader().node().equals(HistoryWriter.NODE)) {
-            remarks.accept("Keeping the present state of group " + step.plan().group() + ".");
-
-            ReplacedStates place = new ReplacedStates(table, wanted.keptIn());
-            new TableState(table, step.plan().group(), stored, seen.group()).keep(place, environment, remarks);
+    public List<GroupChange> groups() throws IOException {
+        List<GroupChange> all = new ArrayList<>();
+        for (Step step : steps) {
+            all.add(new GroupChange(
+                    step.group(),
+                    step.state().lineage(),
+                    step.state().loss(),
+                    step.firstEpoch(),
+                    startsAtOnce(step),
+                    sources.state(step.group()).stored() != null));
         }
+        return all;
     }
 
-    private void begin(Step step, RestoredHistory history) throws IOException {
-        RestorePlan plan = step.plan();
-        Configuration before = plan.replaced().orElse(null);
-        ReplicaId absent = new ReplicaId(HistoryWriter.NODE, environment.randomUuid());
-        Configuration next = new Configuration(
-                history.lineage(),
-                history.epoch(),
-                absent,
-                List.of(absent),
-                before == null ? 1 : before.minInSync(),
-                before == null ? FeatureLevels.BARRIER_REASON : before.featureLevel(),
-                environment.randomUuid(),
-                ArchivedState.RESTORED + "; " + plan.loss(),
-                before == null ? 0 : before.leaseNanos());
-        RegisterChange<Boolean> change = RestartRules.restore(
-                step.seen(), next, history.index(), step.startsAtOnce(), environment.currentTimeMillis());
-        if (!answer(store.registers().change(GroupRecord.name(plan.group()), change))) {
-            throw new RefusalException("an instance or another command has changed group " + plan.group()
-                    + " meanwhile. Only the groups before it are restored. Stop all instances, and repeat the command");
-        }
-        answer(SkippedEntries.forgetAfter(store, plan.group(), next, plan.loss().index()));
+    private boolean startsAtOnce(Step step) throws IOException {
+        return sources.state(step.group()).isClosed() && !step.isOutdated();
     }
 
-    private <T> T answer(CompletableFuture<T> future) throws IOException {
-        try {
-            return environment.get(future, WantedState.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("the database did not answer: " + IoErrors.reason(e) + ". Repeat the command", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("the restore was interrupted. Repeat the command", e);
+    /** Returns how many records are taken from the backup. */
+    public int recoveredRecords() {
+        return lostRecords.size();
+    }
+
+    /** Returns whether the database has no state of the cluster. */
+    public boolean isNew() {
+        return origin.kind() == Kind.LOST;
+    }
+
+    /** Returns the state that is restored, in words. */
+    public String what() {
+        String place = wanted.archive().store().location();
+        String state = !undone.isEmpty()
+                ? "the state before the restore of "
+                        + undone.get(undone.size() - 1).at()
+                : wanted.time() != null
+                        ? "the state of " + wanted.time()
+                        : wanted.index() != null
+                                ? "the state after entry " + wanted.index()
+                                : wanted.archive().store() instanceof ReplacedStates
+                                        ? "the " + place + " state"
+                                        : "the newest archived state";
+        return state + (origin.kind() == Kind.COPY ? " of another cluster" : "");
+    }
+
+    /**
+     * Makes the changes, for all groups or for none. Call it once.
+     *
+     * @param user for the cluster's history
+     */
+    public void carryOut(
+            String user, Supplier<RestoreCleanup> cleanups, Function<GroupId, Consumer<RestoreProgress>> progress)
+            throws IOException {
+        Map<GroupId, RestoredHistory> written = new HashMap<>();
+        Map<GroupId, List<String>> skips = new HashMap<>();
+        List<Change> changes = new ArrayList<>();
+        for (Step step : steps) {
+            changes.add(keepReplaced(step));
+            List<String> skipped = new ArrayList<>();
+            skips.put(step.group(), skipped);
+            written.put(step.group(), write(step, skipped, cleanups.get(), progress.apply(step.group())));
         }
+        RestoreCommit commit = new RestoreCommit(sources);
+        for (Step step : steps) {
+            GroupId group = step.group();
+            List<String> skipped = Objects.requireNonNull(skips.get(group));
+            String reason = ArchivedState.RESTORED + "; " + step.state().loss();
+            commit.begin(
+                    group, Objects.requireNonNull(written.get(group)), !skipped.isEmpty(), reason, startsAtOnce(step));
+            if (!skipped.equals(records.storedSkips(group))) {
+                commit.record(SkippedEntries.recordName(group), RecordRecovery.recordOf(skipped));
+            }
+        }
+        for (Map.Entry<String, byte[]> record : lostRecords.entrySet()) {
+            commit.record(record.getKey(), record.getValue());
+        }
+        ClusterHistory history = history();
+        commit.record(
+                ClusterHistory.RECORD,
+                history.with(entry(user, history, changes)).encode());
+        commit.commit();
+    }
+
+    private Change keepReplaced(Step step) throws IOException {
+        GroupId group = step.group();
+        TableState present = sources.state(group);
+        Configuration stored = present.stored();
+        State source = new State(step.state().lineage(), step.state().loss().index());
+        if (stored == null) {
+            return new Change(group, step.firstEpoch().epoch(), source, null, null, List.of());
+        }
+        remarks.accept("Keeping the present state of group " + group + ".");
+        SnapshotPosition end =
+                present.keep(new ReplacedStates(sources.table, wanted.keptIn()), stored.nonce(), remarks);
+        State replaced = new State(stored.lineage(), end.index());
+        return new Change(
+                group, step.firstEpoch().epoch(), source, replaced, stored.nonce(), records.storedSkips(group));
+    }
+
+    /** @param skipped gets the skipped entries in the new log. Its snapshot has the earlier ones */
+    private RestoredHistory write(
+            Step step, List<String> skipped, RestoreCleanup cleanup, Consumer<RestoreProgress> progress)
+            throws IOException {
+        Set<String> known = records.knownSkips(step.group());
+        Predicate<LogEntry> noting = entry -> {
+            if (!known.isEmpty() && known.contains(entry.index() + "@" + entry.epoch())) {
+                skipped.add(entry.index() + "@" + entry.epoch());
+            }
+            return true;
+        };
+        return RestoredHistory.write(
+                step.group(),
+                target -> step.state().content().copyTo(new FilteredTarget(target, noting), progress),
+                step.state().loss().index(),
+                step.firstEpoch().epoch(),
+                sources.table,
+                cleanup,
+                environment);
+    }
+
+    /** Returns the history of the cluster that the database will have. */
+    private ClusterHistory history() throws IOException {
+        ClusterHistory stored = sources.storedHistory();
+        ClusterHistory known = origin.kind() == Kind.COPY ? stored : origin.history();
+        if (known != null && stored != null && known.id().equals(stored.id())) {
+            return known;
+        }
+        DatabaseIdentity here = sources.answer(new DatabaseOrigin(sources.store.registers()).identity());
+        Instant now =
+                Instant.ofEpochMilli(sources.answer(sources.store.records().clockMillis()));
+        ClusterBackup backup = origin.backup();
+        return known == null
+                ? ClusterHistory.first(environment.randomUuid(), sources.store.cluster(), now, here)
+                : known.continuedAs(environment.randomUuid(), backup == null ? now : later(now, backup.at()), here);
+    }
+
+    /** The entry is not earlier than what it replaces, even if this machine's clock is behind. */
+    private RestoreEntry entry(String user, ClusterHistory history, List<Change> changes) throws IOException {
+        List<RestoreEntry> earlier = history.restores();
+        RestoreEntry last = earlier.isEmpty() ? null : earlier.get(earlier.size() - 1);
+        Instant at =
+                later(Instant.ofEpochMilli(environment.currentTimeMillis()), last == null ? Instant.EPOCH : last.at());
+        for (Step step : steps) {
+            at = later(
+                    at,
+                    Instant.ofEpochMilli(
+                            sources.state(step.group()).scan().end().timestamp()));
+        }
+        boolean continues = last != null && last.keptIn().equals(wanted.keptIn()) && sources.isUnused(last);
+        return new RestoreEntry(environment.randomUuid(), at, user, what(), wanted.keptIn(), continues, changes);
+    }
+
+    private static Instant later(Instant one, Instant other) {
+        return other.isAfter(one) ? other : one;
+    }
+
+    /**
+     * Appends commands to a restored group that no instance has led yet. It stays part of that restore.
+     *
+     * @throws RefusalException if the group is in another state
+     */
+    public static void amend(DatabaseStore store, ArchiveStore table, GroupId group, RestoreCleanup commands)
+            throws IOException {
+        RestoreSources sources = new RestoreSources(store, table, WantedState.newest(ArchiveSettings.of(table)));
+        TableState present = sources.isDisposable(group) ? sources.state(group) : null;
+        Configuration stored = present == null ? null : present.stored();
+        if (present == null || stored == null || !present.isUnused()) {
+            throw new RefusalException("group " + group + " is not between a restore of disposable instances and"
+                    + " their first start. Check --group and --cluster, or repeat the restore. Nothing was changed");
+        }
+        sources.checkNothingRuns(List.of(group));
+        long last = Math.max(present.scan().end().index(), present.closedIndex());
+        RestoredHistory history =
+                RestoredHistory.write(group, present, last, present.nextEpoch(), table, commands, store.environment());
+        RestoreCommit commit = new RestoreCommit(sources);
+        commit.begin(group, history, false, stored.reason(), present.isClosed());
+        commit.commit();
     }
 }

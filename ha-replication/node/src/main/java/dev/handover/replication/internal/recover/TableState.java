@@ -9,62 +9,156 @@ import dev.handover.archive.RestoreHistory;
 import dev.handover.archive.internal.database.ReplacedStates;
 import dev.handover.archive.internal.database.WriteThroughRows;
 import dev.handover.archive.internal.restore.HistoryWriter;
-import dev.handover.internal.Environment;
+import dev.handover.archive.internal.restore.RestoredHistory;
 import dev.handover.replication.internal.disposable.ContinuedState;
 import dev.handover.replication.protocol.Effect;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.replication.register.internal.DisposableGroup;
+import dev.handover.replication.register.internal.RestartRules;
+import dev.handover.replication.storage.SnapshotInfo;
 import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What the next instance of a group would find in the database. Blocks; not thread-safe. */
-final class TableState {
+final class TableState implements RestoredHistory.Source {
     private final ArchiveSettings table;
     private final GroupId group;
-    private final Configuration stored;
-    private final DisposableGroup register;
-    private final @Nullable ArchivedState archived;
+    private final RestartRules.@Nullable State seen;
+    private final @Nullable Instant time;
+    private @Nullable StateScan scan;
 
-    TableState(ArchiveStore store, GroupId group, Configuration stored, DisposableGroup register) throws IOException {
+    /**
+     * @param seen null if the register is empty
+     * @param time the one for {@link #scan}
+     */
+    TableState(ArchiveStore store, GroupId group, RestartRules.@Nullable State seen, @Nullable Instant time) {
         table = ArchiveSettings.of(store);
         this.group = group;
-        this.stored = stored;
-        this.register = register;
-        archived = ContinuedState.of(table, group, stored.lineage(), register.archived());
+        this.seen = seen;
+        this.time = time;
+    }
+
+    RestartRules.@Nullable State seen() {
+        return seen;
+    }
+
+    /** Returns null if the database does not have the group. */
+    @Nullable
+    Configuration stored() {
+        return seen == null ? null : seen.configuration();
+    }
+
+    /** Returns whether a restore has written this state, and no instance has led it yet. */
+    boolean isUnused() {
+        Configuration stored = stored();
+        return stored != null && stored.leader().node().equals(HistoryWriter.NODE);
+    }
+
+    /** Returns whether the last instance has stopped in order, so that no store lease can be left. */
+    boolean isClosed() {
+        return seen != null && seen.group().isClosed();
+    }
+
+    long closedIndex() {
+        return seen == null ? 0 : seen.group().closedIndex();
+    }
+
+    /** Returns the least epoch for a new history that the register allows. */
+    long nextEpoch() {
+        Configuration stored = stored();
+        DisposableGroup.Notice notice = seen == null ? null : seen.group().notice();
+        return 1 + Math.max(stored == null ? 0 : stored.epoch(), notice == null ? 0 : notice.lostEpoch());
+    }
+
+    /** Returns the histories that the register names. */
+    List<UUID> lineages() {
+        Configuration stored = stored();
+        return seen == null || stored == null
+                ? List.of()
+                : Stream.concat(
+                                Stream.of(stored.lineage()),
+                                Stream.concat(
+                                                Stream.ofNullable(seen.group().origin()),
+                                                Stream.ofNullable(seen.group().archived()))
+                                        .map(DisposableGroup.Prefix::lineage))
+                        .toList();
+    }
+
+    StateScan scan() throws IOException {
+        if (scan == null) {
+            scan = StateScan.of(this, time);
+        }
+        return scan;
     }
 
     /** Returns whether the table lacks entries of its own history, or an archive has a later state in this history. */
     boolean isBehind(RestoreHistory outside) throws IOException {
-        long index = archived == null ? 0 : archived.index();
-        for (Effect.WriteThrough batch : batches()) {
-            long first = batch.entries().get(0).index();
-            index = first <= index + 1 ? Math.max(index, first + batch.entries().size() - 1) : index;
-        }
-        long end = index;
-        return end < Math.max(1, register.closedIndex())
+        Configuration stored = stored();
+        long end = scan().end().index();
+        return stored == null
+                || scan().isDamaged()
+                || end < Math.max(1, closedIndex())
                 || outside.epoch() > stored.epoch()
                 || outside.lineage().equals(stored.lineage())
                         && outside.states().stream().anyMatch(states -> states.to() > end);
     }
 
-    private List<Effect.WriteThrough> batches() throws IOException {
-        return new WriteThroughRows(table, group).batches(stored.lineage());
+    @Override
+    public void copyTo(ArchivedState.Target target) throws IOException {
+        Configuration stored = stored();
+        if (seen == null || stored == null) {
+            return;
+        }
+        ArchivedState archived =
+                ContinuedState.of(table, group, stored.lineage(), seen.group().archived());
+        EndOf copied = new EndOf(target);
+        if (archived != null) {
+            archived.copyTo(copied, 0);
+        }
+        target.append(writtenThroughAfter(copied.end, stored));
     }
 
-    /** Copies the state to another archive. A repetition writes the same history. */
-    void keep(ReplacedStates place, Environment environment, Consumer<String> remarks) throws IOException {
-        place.expire(group, stored.nonce());
-        HistoryWriter kept = new HistoryWriter(environment, place, group, stored.nonce());
+    private static final class EndOf implements ArchivedState.Target {
+        private final ArchivedState.Target target;
+        private SnapshotPosition end = SnapshotPosition.NONE;
+
+        EndOf(ArchivedState.Target target) {
+            this.target = target;
+        }
+
+        @Override
+        public void install(SnapshotInfo snapshot, InputStream content) throws IOException {
+            target.install(snapshot, content);
+            end = snapshot.position();
+        }
+
+        @Override
+        public void append(List<LogEntry> entries) throws IOException {
+            target.append(entries);
+            LogEntry last = entries.get(entries.size() - 1);
+            end = new SnapshotPosition(last.index(), last.epoch(), last.timestamp());
+        }
+    }
+
+    /**
+     * Copies the state to another archive, and returns its last entry. A repetition writes the same history.
+     *
+     * @param as the lineage of the copy
+     */
+    SnapshotPosition keep(ReplacedStates place, UUID as, Consumer<String> remarks) throws IOException {
+        place.expire(group, as);
+        HistoryWriter kept = new HistoryWriter(place.environment(), place, group, as);
         try {
-            if (archived != null) {
-                archived.copyTo(kept, 0);
-            }
-            kept.append(writtenThroughAfter(kept.end()));
+            copyTo(kept);
         } catch (IOException e) {
             if (!ArchivedState.isDamage(e)) {
                 throw e;
@@ -73,12 +167,13 @@ final class TableState {
                     + " is damaged, and is kept only up to entry " + kept.end().index() + ": " + e.getMessage());
         }
         kept.flush();
+        return kept.end();
     }
 
     /** L4: a batch counts if it continues the log, and replaces the entries of earlier leaders. */
-    private List<LogEntry> writtenThroughAfter(SnapshotPosition end) throws IOException {
+    private List<LogEntry> writtenThroughAfter(SnapshotPosition end, Configuration stored) throws IOException {
         NavigableMap<Long, LogEntry> tail = new TreeMap<>();
-        for (Effect.WriteThrough batch : batches()) {
+        for (Effect.WriteThrough batch : new WriteThroughRows(table, group).batches(stored.lineage())) {
             long previousEpoch = batch.previousEpoch();
             for (LogEntry entry : batch.entries()) {
                 LogEntry before = tail.get(entry.index() - 1);

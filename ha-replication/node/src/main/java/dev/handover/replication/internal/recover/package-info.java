@@ -12,7 +12,9 @@
  *       {@code OtherSiteCopies}, {@code RunningNodes}
  *   <li><b>The commands:</b> {@code RecoverySession} is their common frame. {@code ClusterRecovery} carries out a
  *       {@code GroupPlan} for each group, which {@code Planner} makes. {@code StoreMove} changes the store
- *   <li><b>Disposable groups:</b> {@code TableRestore} replaces their {@code TableState}, and needs none of the above
+ *   <li><b>Disposable groups:</b> {@code TableRestore} needs none of the above. {@code OriginCheck} finds whose archive
+ *       it reads, {@code RestoreSteps} and {@code LiveState} the states, and {@code RecordRecovery} the records. {@code
+ *       RestoreCommit} replaces each {@code TableState}
  * </ol>
  *
  * <p>A step of a recovery begins when all hosts have completed the one before. The command may end after any step:

@@ -1,5 +1,6 @@
 package dev.handover.ops.internal.overview;
 
+import dev.handover.archive.internal.cluster.ClusterHistory;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
@@ -34,8 +35,25 @@ public record ActionLog(RecordStore records) {
         return text.length() > MAX_TEXT ? text.substring(0, MAX_TEXT) + "…" : text;
     }
 
+    /** Returns the actions, and the restores in the cluster's history. */
     public CompletableFuture<List<Row>> read() {
-        return records.read(NAME).thenApply(ActionLog::decode);
+        return records.read(NAME).thenCombine(records.read(ClusterHistory.RECORD), (actions, cluster) -> Stream.concat(
+                        decode(actions).stream(), restores(cluster).stream())
+                .toList());
+    }
+
+    private static List<Row> restores(Optional<VersionedRecord> stored) {
+        try {
+            return stored.isEmpty()
+                    ? List.of()
+                    : ClusterHistory.decode(stored.get().content()).restores().stream()
+                            .map(one -> Changes.change(one.at(), "warn", "restore", cut(one.text()))
+                                    .with("user", cut(one.user())))
+                            .toList();
+        } catch (IOException e) {
+            LOG.warn("the timeline lacks the restores: {}", e.getMessage());
+            return List.of();
+        }
     }
 
     /** Stores the entry, unless it is there already. Fails with an {@link IOException} if that is not confirmed. */

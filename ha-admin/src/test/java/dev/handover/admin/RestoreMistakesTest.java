@@ -1,0 +1,126 @@
+package dev.handover.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.handover.Await;
+import dev.handover.GroupId;
+import dev.handover.Tier;
+import dev.handover.archive.ArchiveKeys;
+import dev.handover.archive.ArchiveSettings;
+import dev.handover.archive.ArchiveStores;
+import dev.handover.archive.internal.cluster.BackupNotes;
+import dev.handover.netty.NettyTransport;
+import dev.handover.ops.OpsModel;
+import dev.handover.replication.HaNode;
+import dev.handover.replication.storage.StorageOptions;
+import dev.handover.shared.SharedState;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the restores of disposable instances print, with H2 and encrypted archives. */
+@Timeout(180)
+@Tag(Tier.SLOW)
+class RestoreMistakesTest {
+    private static final String KEY = "one:" + Base64.getEncoder().encodeToString(new byte[32]);
+
+    @TempDir
+    Path directory;
+
+    private static String newDatabase() {
+        return "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+    }
+
+    private HaNode start(String url, String archive) throws Exception {
+        JdbcDataSource source = new JdbcDataSource();
+        source.setURL(url);
+        Files.createDirectories(directory.resolve(archive));
+        return HaNode.builder()
+                .temporaryDirectory(directory)
+                .database(source, "shop")
+                .archive(ArchiveSettings.of(ArchiveStores.open(place(archive))).withKeys(ArchiveKeys.of(KEY)))
+                .archiveBesideTable(true)
+                .transport(NettyTransport.listen("127.0.0.1", 0))
+                .storage(new StorageOptions(1 << 20, 0))
+                .start();
+    }
+
+    private String place(String archive) {
+        return "file:" + directory.resolve(archive);
+    }
+
+    private void run(String url, String archive, String price) throws Exception {
+        try (HaNode node = start(url, archive);
+                OpsModel page = OpsModel.of(node)) {
+            page.application("shop", "1.4");
+            SharedState.join(node).map("prices").put("tea", price);
+            long index = node.status(GroupId.of("shared")).orElseThrow().commitIndex();
+            Await.until(
+                    "the price and the release are archived",
+                    () -> node.archiveStatus(GroupId.of("shared")).orElseThrow().archivedIndex() >= index
+                            && !Await.get(BackupNotes.read(node.records()))
+                                    .releases()
+                                    .isEmpty()
+                            && admin("archive list --store " + place(archive))
+                                    .out()
+                                    .contains("version 1.4 started"));
+        }
+    }
+
+    private Ran admin(String command, String... more) throws Exception {
+        Path keys = Files.writeString(directory.resolve("keys"), KEY);
+        return Ran.command("yes\n", command, new String[] {"--archive-keys", keys.toString()}, more);
+    }
+
+    /** Runs the first command that a refusal prints. */
+    private static Ran follow(Ran refused) {
+        assertThat(refused.code()).as(refused.err()).isEqualTo(Admin.REFUSED);
+        Matcher line = Pattern.compile("run 'ha-admin ([^']+)'").matcher(refused.err());
+        assertThat(line.find()).as(refused.err()).isTrue();
+        Ran ran = Ran.command("yes\n", new PageCommand("", line.group(1)).words());
+        assertThat(ran.code()).as(ran.err()).isEqualTo(Admin.OK);
+        return ran;
+    }
+
+    @Test
+    void shouldPrintACompleteCommandForWhatIsPossible() throws Exception {
+        String production = newDatabase();
+        String staging = newDatabase();
+        run(production, "production", "3");
+        run(staging, "staging", "9");
+
+        String restore = "archive restore --store " + place("production");
+        assertThat(follow(admin(restore, "--database", production, "--cluster", "orders"))
+                        .err())
+                .contains("Cluster 'shop' gets the newest archived state.");
+        Ran foreign = admin(
+                "recover --archive " + place("production"), "--database", staging, "--cluster", "shop", "--by", "ada");
+        assertThat(foreign.err()).contains("is not that of this database's cluster 'shop'");
+        follow(foreign);
+
+        Ran status = Ran.command("", "status", "--database", staging);
+        assertThat(status.out())
+                .contains("restored the newest archived state of another cluster: shared", "no instance runs")
+                .doesNotContain("DATA_DIRECTORY", "node restore");
+        assertThat(Ran.command("", "counter", "set", "bills", "x", "--database", staging)
+                        .code())
+                .isEqualTo(Admin.WRONG_ARGUMENTS);
+        try (HaNode node = start(staging, "staging")) {
+            assertThat(SharedState.join(node).map("prices").get("tea")).isEqualTo("3");
+            assertThat(Ran.command("", "counter", "set", "bills", "7", "--database", staging)
+                            .code())
+                    .isEqualTo(Admin.REFUSED);
+            Await.until("the archive lists the restore", () -> admin("archive list --store " + place("staging"))
+                    .out()
+                    .contains("restored the newest archived state of another cluster"));
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package dev.handover.archive.internal.cluster;
+
+import dev.handover.GroupId;
+import dev.handover.archive.ArchiveStore;
+import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveHistory.Range;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the oldest time from which on all states of a cluster can be restored. */
+public final class BackupPeriod {
+    private BackupPeriod() {}
+
+    /**
+     * The oldest state of a group.
+     *
+     * @param isFirst whether the group had none before
+     */
+    public record Start(Instant at, boolean isFirst) {}
+
+    /** Returns the time for groups with these starts; null for none. A group that began later does not limit it. */
+    public static @Nullable Instant since(Collection<Start> groups) {
+        return groups.stream()
+                .filter(start -> !start.isFirst)
+                .map(Start::at)
+                .max(Comparator.naturalOrder())
+                .or(() -> groups.stream().map(Start::at).min(Comparator.naturalOrder()))
+                .orElse(null);
+    }
+
+    /**
+     * Follows a group's histories back for as long as they connect. Blocks.
+     *
+     * @return null if nothing can be restored from the present history
+     */
+    public static @Nullable Start start(ArchiveStore store, GroupId group, UUID present, Predicate<UUID> isOwn)
+            throws IOException {
+        Range oldest = null;
+        for (ArchiveHistory history : ArchiveHistory.list(store, group)) {
+            if (oldest == null ? history.lineage().equals(present) : isOwn.test(history.lineage())) {
+                history.beginsAt(history.findBeginning(store));
+                List<Range> ranges = history.ranges();
+                Range last = ranges.isEmpty() ? null : ranges.get(ranges.size() - 1);
+                if (oldest == null && last == null) {
+                    return null;
+                } else if (last != null && (oldest == null || leadsTo(last, oldest))) {
+                    oldest = last;
+                }
+            }
+        }
+        return oldest == null ? null : new Start(Instant.ofEpochMilli(oldest.fromMillis()), oldest.from() == 0);
+    }
+
+    private static boolean leadsTo(Range earlier, Range later) {
+        return earlier.fromMillis() <= later.fromMillis() && earlier.to() >= later.from();
+    }
+}
