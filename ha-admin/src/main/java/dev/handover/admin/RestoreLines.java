@@ -14,7 +14,8 @@ import java.util.Map;
  */
 record RestoreLines(Arguments arguments, String place, boolean isRecovery) {
     private static final List<String> CHOICE =
-            List.of("--at", "--group", "--lineage", RestoreRequest.COPY, Archives.KEYS, "--dry-run");
+            List.of("--at", "--group", "--lineage", Archives.KEYS, "--by");
+    private static final List<String> FLAGS = List.of(RestoreRequest.COPY, "--dry-run");
 
     /** Returns the message, and a line for each command that is possible. */
     String explained(RefusalException refusal) {
@@ -24,6 +25,7 @@ record RestoreLines(Arguments arguments, String place, boolean isRecovery) {
             Map<String, String> options = new LinkedHashMap<>();
             options.put(recovers ? "--archive" : Archives.OPTION, place);
             CHOICE.stream().filter(arguments::has).forEach(name -> options.put(name, arguments.required(name)));
+            FLAGS.stream().filter(arguments::has).forEach(name -> options.put(name, ""));
             offer.options()
                     .forEach((name, value) -> options.merge(
                             name, value, (typed, other) -> name.equals("--lineage") ? typed + "," + other : other));

@@ -169,7 +169,11 @@ final class TableRestoreCommand {
         output.say("These states are written into the database, for disposable instances. In shared state, all HTTP"
                 + " sessions, cache entries and held locks are removed. Counters go back, and outboxes send again what"
                 + " was pending then. Schedules, pauses and the wanted version "
-                + (restore.recoveredRecords() == 0 ? "stay as the database has them." : "come from the last backup."));
+                + restore.recordsOf()
+                        .map(time -> "come from the backup of " + time + ".")
+                        .orElse(restore.isNew()
+                                ? "are not in this archive, nor are skipped entries. Start only the wanted version."
+                                : "stay as the database has them."));
         if (restore.isNew()) {
             output.say(
                     "This database has no state of the cluster. If its instances use another one, check --database.");

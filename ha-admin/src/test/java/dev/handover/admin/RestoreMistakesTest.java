@@ -14,6 +14,7 @@ import dev.handover.ops.OpsModel;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.storage.StorageOptions;
 import dev.handover.shared.SharedState;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -61,6 +62,8 @@ class RestoreMistakesTest {
         try (HaNode node = start(url, archive);
                 OpsModel page = OpsModel.of(node)) {
             page.application("shop", "1.4");
+            String step = "history.3=" + System.currentTimeMillis() + "|SWITCH|blue|green|green|2|a: ready\nto.3=1.4";
+            Await.get(node.records().compareAndSet("blue-green:shop", -1, step.getBytes(StandardCharsets.UTF_8)));
             SharedState.join(node).map("prices").put("tea", price);
             long index = node.status(GroupId.of("shared")).orElseThrow().commitIndex();
             Await.until(
@@ -97,6 +100,8 @@ class RestoreMistakesTest {
         run(production, "production", "3");
         run(staging, "staging", "9");
 
+        assertThat(admin("archive list --store " + place("production")).out())
+                .contains("shop switched to green, version 1.4");
         String restore = "archive restore --store " + place("production");
         assertThat(follow(admin(restore, "--database", production, "--cluster", "orders"))
                         .err())
@@ -108,7 +113,7 @@ class RestoreMistakesTest {
 
         Ran status = Ran.command("", "status", "--database", staging);
         assertThat(status.out())
-                .contains("restored the newest archived state of another cluster: shared", "no instance runs")
+                .contains("ada", "restored the newest archived state of another cluster: shared", "no instance runs")
                 .doesNotContain("DATA_DIRECTORY", "node restore");
         assertThat(Ran.command("", "counter", "set", "bills", "x", "--database", staging)
                         .code())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.GroupId;
 import dev.handover.Repetitions;
 import dev.handover.Tier;
+import dev.handover.archive.internal.cluster.BackupNotes;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.internal.recover.RestoreRequest;
 import dev.handover.replication.recovery.EntrySkip;
@@ -199,6 +200,23 @@ class RestoreSequencesTest {
             assertThat(night.command("shop", night.shop::archive, offered, RestoreRequest.all(false)))
                     .isEqualTo(End.DONE);
             assertThat(night.shop.start().get("orders")).containsExactly(1L);
+        }
+    }
+
+    @Test
+    void shouldNoteThatEarlierHistoriesCanBeRestored() {
+        try (RestoreNight night = new RestoreNight(1)) {
+            night.write();
+            Instant first = night.mark();
+            night.shop.answer(night.shop.log("orders").snapshot());
+            night.stop(false);
+            night.write();
+            assertThat(night.restore(night.mark(), null)).isEqualTo(End.DONE);
+            night.start();
+            night.simulator.sleep(Duration.ofSeconds(15));
+
+            assertThat(night.shop.answer(BackupNotes.read(night.shop.node.records())).since())
+                    .isBefore(first);
         }
     }
 

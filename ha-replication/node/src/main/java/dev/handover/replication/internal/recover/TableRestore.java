@@ -34,6 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -198,9 +199,9 @@ public final class TableRestore {
         return sources.state(step.group()).isClosed() && !step.isOutdated();
     }
 
-    /** Returns how many records are taken from the backup. */
-    public int recoveredRecords() {
-        return lostRecords.size();
+    /** Returns the time of the backup from which records are taken; empty if none are. */
+    public Optional<Instant> recordsOf() {
+        return Optional.ofNullable(lostRecords.isEmpty() ? null : origin.backup()).map(ClusterBackup::at);
     }
 
     /** Returns whether the database has no state of the cluster. */
@@ -347,7 +348,7 @@ public final class TableRestore {
         Configuration stored = present == null ? null : present.stored();
         if (present == null || stored == null || !present.isUnused()) {
             throw new RefusalException("group " + group + " is not between a restore of disposable instances and"
-                    + " their first start. Check --group and --cluster, or repeat the restore. Nothing was changed");
+                    + " their first start. Check --group and --cluster. Running instances use SharedCounter.set. Nothing was changed");
         }
         sources.checkNothingRuns(List.of(group));
         long last = Math.max(present.scan().end().index(), present.closedIndex());
