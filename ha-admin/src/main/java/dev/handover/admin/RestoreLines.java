@@ -13,8 +13,7 @@ import java.util.Map;
  * @param place the archive, as the operator has named it
  */
 record RestoreLines(Arguments arguments, String place, boolean isRecovery) {
-    private static final List<String> CHOICE =
-            List.of("--at", "--group", "--lineage", Archives.KEYS, "--by");
+    private static final List<String> CHOICE = List.of("--at", "--group", "--lineage", Archives.KEYS, "--by");
     private static final List<String> FLAGS = List.of(RestoreRequest.COPY, "--dry-run");
 
     /** Returns the message, and a line for each command that is possible. */

@@ -171,9 +171,10 @@ final class TableRestoreCommand {
                 + " was pending then. Schedules, pauses and the wanted version "
                 + restore.recordsOf()
                         .map(time -> "come from the backup of " + time + ".")
-                        .orElse(restore.isNew()
-                                ? "are not in this archive, nor are skipped entries. Start only the wanted version."
-                                : "stay as the database has them."));
+                        .orElse(
+                                restore.isNew()
+                                        ? "are not in this archive, nor are skipped entries. Start only the wanted version."
+                                        : "stay as the database has them."));
         if (restore.isNew()) {
             output.say(
                     "This database has no state of the cluster. If its instances use another one, check --database.");

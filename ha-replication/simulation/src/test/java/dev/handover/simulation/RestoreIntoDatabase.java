@@ -133,6 +133,9 @@ final class RestoreIntoDatabase implements Procedure {
                         .carryOut("operator", SharedCleanup::new, group -> progress -> {});
                 return true;
             } catch (RefusalException e) {
+                if (onlyLost && e.getMessage().startsWith("no recovery is needed")) {
+                    return true; // the killed attempt had taken effect
+                }
                 throw new IOException(e.getMessage(), e);
             }
         };

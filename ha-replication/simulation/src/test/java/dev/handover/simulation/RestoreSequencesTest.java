@@ -215,7 +215,9 @@ class RestoreSequencesTest {
             night.start();
             night.simulator.sleep(Duration.ofSeconds(15));
 
-            assertThat(night.shop.answer(BackupNotes.read(night.shop.node.records())).since())
+            assertThat(night.shop
+                            .answer(BackupNotes.read(night.shop.node.records()))
+                            .since())
                     .isBefore(first);
         }
     }

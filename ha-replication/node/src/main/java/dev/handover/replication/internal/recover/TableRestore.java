@@ -201,7 +201,8 @@ public final class TableRestore {
 
     /** Returns the time of the backup from which records are taken; empty if none are. */
     public Optional<Instant> recordsOf() {
-        return Optional.ofNullable(lostRecords.isEmpty() ? null : origin.backup()).map(ClusterBackup::at);
+        return Optional.ofNullable(lostRecords.isEmpty() ? null : origin.backup())
+                .map(ClusterBackup::at);
     }
 
     /** Returns whether the database has no state of the cluster. */
@@ -347,8 +348,9 @@ public final class TableRestore {
         TableState present = sources.isDisposable(group) ? sources.state(group) : null;
         Configuration stored = present == null ? null : present.stored();
         if (present == null || stored == null || !present.isUnused()) {
-            throw new RefusalException("group " + group + " is not between a restore of disposable instances and"
-                    + " their first start. Check --group and --cluster. Running instances use SharedCounter.set. Nothing was changed");
+            throw new RefusalException(
+                    "group " + group + " is not between a restore of disposable instances and"
+                            + " their first start. Check --group and --cluster. Running instances use SharedCounter.set. Nothing was changed");
         }
         sources.checkNothingRuns(List.of(group));
         long last = Math.max(present.scan().end().index(), present.closedIndex());
