@@ -165,7 +165,7 @@ final class ArchiveCommands {
         if (!arguments.has("--to") && arguments.has(Database.OPTION)) {
             return new TableRestoreCommand(arguments, output, in).restore();
         }
-        RecoverOptions.refuseCopy(arguments);
+        RestoreLines.refuseCopy(arguments);
         GroupId group = GroupId.of(arguments.required("--group"));
         Path directory = arguments.host().path(arguments.required("--to"));
         if (arguments.has(Database.OPTION)) {

@@ -61,7 +61,7 @@ final class RecoverCommand implements Operator {
             return new TableRestoreCommand(arguments, output, in).recover(archive);
         }
         checkComplete();
-        RecoverOptions.refuseCopy(arguments);
+        RestoreLines.refuseCopy(arguments);
         SortedMap<NodeId, Path> directories = directories();
         RecoveryChoices choices = new RecoveryChoices(
                 archive,

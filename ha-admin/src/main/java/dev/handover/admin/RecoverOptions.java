@@ -40,11 +40,4 @@ final class RecoverOptions {
             flag(YES, "does not ask"));
 
     private RecoverOptions() {}
-
-    static void refuseCopy(Arguments arguments) {
-        if (arguments.has(RestoreRequest.COPY)) {
-            throw new IllegalArgumentException(
-                    RestoreRequest.COPY + " is for disposable instances. With data directories, name a --lineage");
-        }
-    }
 }

@@ -16,6 +16,14 @@ record RestoreLines(Arguments arguments, String place, boolean isRecovery) {
     private static final List<String> CHOICE = List.of("--at", "--group", "--lineage", Archives.KEYS, "--by");
     private static final List<String> FLAGS = List.of(RestoreRequest.COPY, "--dry-run");
 
+    /** Checks the arguments of a command for nodes with data directories. */
+    static void refuseCopy(Arguments arguments) {
+        if (arguments.has(RestoreRequest.COPY)) {
+            throw new IllegalArgumentException(
+                    RestoreRequest.COPY + " is for disposable instances. With data directories, name a --lineage");
+        }
+    }
+
     /** Returns the message, and a line for each command that is possible. */
     String explained(RefusalException refusal) {
         StringBuilder text = new StringBuilder(String.valueOf(refusal.getMessage()));

@@ -11,6 +11,7 @@ import dev.handover.replication.internal.recover.RefusalException;
 import dev.handover.replication.internal.recover.RestoreRequest;
 import dev.handover.replication.internal.recover.TableRestore;
 import dev.handover.replication.internal.recover.TableRestore.GroupChange;
+import dev.handover.shared.CounterAmendment;
 import dev.handover.shared.SharedCleanup;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -98,7 +99,7 @@ final class TableRestoreCommand {
         Database database = new Database(arguments);
         try (DatabaseStore store = database.store(false);
                 ArchiveStore table = database.archiveToWrite()) {
-            TableRestore.amend(store, table, group, SharedCleanup.settingCounter(counter, value, group.equals(SHARED)));
+            TableRestore.amend(store, table, group, new CounterAmendment(counter, value, group.equals(SHARED)));
             new Operator(arguments).record(store, "counter set", output);
         } catch (RefusalException e) {
             throw new RefusedException(String.valueOf(e.getMessage()));

@@ -17,6 +17,7 @@ import dev.handover.shared.SharedState;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -62,9 +63,10 @@ class RestoreMistakesTest {
         try (HaNode node = start(url, archive);
                 OpsModel page = OpsModel.of(node)) {
             page.application("shop", "1.4");
-            String step = "history.3=" + System.currentTimeMillis() + "|SWITCH|blue|green|green|2|a: ready\nto.3=1.4";
-            Await.get(node.records().compareAndSet("blue-green:shop", -1, step.getBytes(StandardCharsets.UTF_8)));
             SharedState.join(node).map("prices").put("tea", price);
+            String step = "history.3=" + Instant.now().plusSeconds(5).toEpochMilli()
+                    + "|SWITCH|blue|green|green|2|a: ready\nto.3=1.4";
+            Await.get(node.records().compareAndSet("blue-green:shop", -1, step.getBytes(StandardCharsets.UTF_8)));
             long index = node.status(GroupId.of("shared")).orElseThrow().commitIndex();
             Await.until(
                     "the price and the release are archived",

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param shared which other cluster archives a group with the same name in the same place, and what to do; empty if
  *     none is known. Only the node that uploads knows it
  * @param interval the setting {@link ArchiveSettings#interval}: an age up to it is normal
- * @param fromBeginning whether {@code restorableSince} is the time of the group's first entry, so that it had no earlier
- *     state
+ * @param fromBeginning whether {@code restorableSince} is the time of the group's first entry, so that it had no
+ *     earlier state
  */
 public record ArchiveStatus(
         GroupId group,

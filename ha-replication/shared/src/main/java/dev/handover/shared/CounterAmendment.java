@@ -6,12 +6,21 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.stream.Stream;
 
-/** Sets a counter in a restored shared state. Not thread-safe. */
-final class CounterAmendment implements RestoreCleanup {
+/**
+ * Internal: sets a counter in a restored shared state. No release promises this class. Not thread-safe.
+ *
+ * @hidden
+ */
+public final class CounterAmendment implements RestoreCleanup {
     private final Request.Reset request;
     private boolean isSharedState;
 
-    CounterAmendment(String counter, long value, boolean isSharedState) {
+    /**
+     * Creates the command, which is refused for a group that shows no sign of shared state.
+     *
+     * @param isSharedState whether the group is known to be one
+     */
+    public CounterAmendment(String counter, long value, boolean isSharedState) {
         request = new Request.Reset(counter, value);
         this.isSharedState = isSharedState;
     }

@@ -38,15 +38,6 @@ public final class SharedCleanup implements RestoreCleanup {
     /** Creates the cleanup for one group. */
     public SharedCleanup() {}
 
-    /**
-     * Returns the command that sets a counter. It is refused for a group that shows no sign of shared state.
-     *
-     * @param isSharedState whether the group is known to be one
-     */
-    public static RestoreCleanup settingCounter(String counter, long value, boolean isSharedState) {
-        return new CounterAmendment(counter, value, isSharedState);
-    }
-
     @Override
     public void snapshot(InputStream state) throws IOException {
         if (Arrays.equals(state.readNBytes(HEADER.length), HEADER)) {

@@ -98,10 +98,10 @@ abstract class SqlContracts extends StoreContracts {
                             .toList()))
                     .isTrue();
             table.insert(List.of(write("r/later", -1, 0, 4)));
+            assertThat(Await.get(open("shop").records().names())).hasSize(42);
         } finally {
             table.close();
         }
-        assertThat(Await.get(open("shop").records().names())).hasSize(42);
     }
 
     @Test
