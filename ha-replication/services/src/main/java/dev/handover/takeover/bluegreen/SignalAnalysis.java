@@ -58,6 +58,7 @@ final class SignalAnalysis {
         Difference worst = missing.refusalsOfService(requests);
         for (String signal : signals) {
             worst = worst.or(groupOf(signal).judge(signal))
+                    .or(FailingListener.judge(signal, old, fresh, reported))
                     .or(Signals.isRequest(signal) ? missing.refusalsOf(signal) : Difference.NONE);
         }
         if (analysis instanceof DefaultAnalysis settings) {
