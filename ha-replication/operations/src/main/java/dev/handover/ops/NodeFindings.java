@@ -164,6 +164,12 @@ final class NodeFindings {
         String remedy = "Check the service behind it.";
         if (item.kind().equals("guards")) {
             add(item.level(), "Guard " + item.name() + " refuses calls", "", remedy);
+        } else if (item.kind().equals("listeners")) {
+            add(
+                    item.level(),
+                    "Listener " + item.name() + " does not consume",
+                    item.detail(),
+                    "Check its broker and the log of the instance. Restart the instance if the listener has stopped.");
         } else if (item.kind().equals("endpoints")) {
             add(item.level(), "Endpoint " + item.name() + " is left out", "", remedy);
         } else {
