@@ -10,6 +10,7 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.springframework.amqp.rabbit.listener.DirectMessageListenerContainer;
@@ -21,6 +22,11 @@ import org.springframework.data.domain.Sort;
 import org.springframework.jms.listener.DefaultMessageListenerContainer;
 import org.springframework.jms.listener.SimpleMessageListenerContainer;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
+import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
+import org.springframework.kafka.listener.BatchInterceptor;
+import org.springframework.kafka.listener.ContainerProperties;
+import org.springframework.kafka.listener.KafkaMessageListenerContainer;
+import org.springframework.kafka.listener.RecordInterceptor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** Checks what Handover needs of Spring's private state. It connects to nothing. */
@@ -47,7 +53,21 @@ public class PrivateFields {
                 DirectMessageListenerContainer::setShutdownTimeout);
         check(SpringField.KAFKA_ALWAYS_STARTS, new KafkaListenerEndpointRegistry(), false,
                 KafkaListenerEndpointRegistry::setAlwaysStartAfterRefresh);
+        checkKafkaContainer();
         assertThat(CHECKED).containsExactlyInAnyOrderElementsOf(SpringField.ALL);
+    }
+
+    private static void checkKafkaContainer() {
+        var consumers = new DefaultKafkaConsumerFactory<String, String>(Map.of());
+        var container = new KafkaMessageListenerContainer<>(consumers, new ContainerProperties("orders"));
+        container.setRecordInterceptor((record, consumer) -> record);
+        container.setBatchInterceptor((records, consumer) -> records);
+        Map.of(SpringField.KAFKA_CONSUMER_FACTORY, DefaultKafkaConsumerFactory.class,
+                SpringField.KAFKA_RECORD_INTERCEPTOR, RecordInterceptor.class,
+                SpringField.KAFKA_BATCH_INTERCEPTOR, BatchInterceptor.class).forEach((field, type) -> {
+            assertThat(field.read(container)).as(field.name()).containsInstanceOf(type);
+            CHECKED.add(field);
+        });
     }
 
     private static <O, T> void check(SpringField<T> field, O owner, T value, BiConsumer<O, T> setter) {

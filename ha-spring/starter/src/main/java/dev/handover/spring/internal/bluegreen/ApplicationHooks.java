@@ -1,6 +1,8 @@
 package dev.handover.spring.internal.bluegreen;
 
 import dev.handover.internal.Environment;
+import dev.handover.spring.internal.consumers.Consumers;
+import dev.handover.spring.internal.consumers.ListenerHealth;
 import dev.handover.spring.internal.guards.OpenBreakers;
 import dev.handover.takeover.bluegreen.BlueGreenHooks;
 import java.time.Duration;
@@ -15,7 +17,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.ReadinessState;
 
-/** Adds Spring's readiness, the circuit breakers and the load balancer to the application's own hooks, if any. */
+/** Adds Spring's readiness, listeners, circuit breakers and the load balancer to the application's own hooks. */
 final class ApplicationHooks implements BlueGreenHooks {
     private static final long POLL_MILLIS = 20;
 
@@ -26,6 +28,7 @@ final class ApplicationHooks implements BlueGreenHooks {
     private volatile List<BlueGreenHooks> own = List.of();
     private volatile @Nullable OpenBreakers breakers;
     private volatile @Nullable ApplicationAvailability availability;
+    private volatile Optional<ListenerHealth> listeners = Optional.empty();
     private volatile boolean started;
 
     ApplicationHooks(ListableBeanFactory beans, Traffic traffic) {
@@ -44,6 +47,8 @@ final class ApplicationHooks implements BlueGreenHooks {
         own = beans.getBeanProvider(BlueGreenHooks.class).orderedStream().toList();
         breakers = new OpenBreakers(beans);
         availability = beans.getBeanProvider(ApplicationAvailability.class).getIfUnique();
+        listeners = Optional.ofNullable(beans.getBeanProvider(Consumers.class).getIfUnique())
+                .map(Consumers::health);
         started = true;
     }
 
@@ -69,7 +74,9 @@ final class ApplicationHooks implements BlueGreenHooks {
                 return reason;
             }
         }
-        return readiness.problem();
+        return listeners.flatMap(ListenerHealth::error).or(() -> readiness
+                .problem()
+                .map(problem -> problem + listeners.map(ListenerHealth::hint).orElse("")));
     }
 
     private boolean isReady() {
@@ -85,6 +92,7 @@ final class ApplicationHooks implements BlueGreenHooks {
     @Override
     public Map<String, Integer> overdueRequests() {
         Map<String, Integer> all = new HashMap<>(traffic.overdue().byRoute());
+        listeners.ifPresent(health -> all.putAll(health.overdue()));
         own.forEach(hooks -> all.putAll(hooks.overdueRequests()));
         return all;
     }

@@ -2,6 +2,7 @@ package dev.handover.spring.internal.consumers;
 
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 
 /** The part that differs between Spring's libraries for messaging. Each is loaded only if its library is present. */
@@ -24,13 +25,18 @@ interface Broker {
     @Nullable
     Object listenerOf(SmartLifecycle container);
 
-    /** Passes the container's messages through the advice. */
-    void advise(SmartLifecycle container, DeliveryAdvice advice);
+    /** Returns whether the container only gets messages that another listener has counted. */
+    default boolean repeatsMessages(SmartLifecycle container) {
+        return false;
+    }
+
+    /** Reports each attempt at a message, and runs it in a {@code MessageScope}. */
+    void watch(SmartLifecycle container, Deliveries deliveries);
 
     /**
      * Takes control of a container.
      *
      * @param limit how long a stop waits for the present messages
      */
-    Container control(SmartLifecycle container, Duration limit);
+    Container control(SmartLifecycle container, Duration limit, ListableBeanFactory beans);
 }

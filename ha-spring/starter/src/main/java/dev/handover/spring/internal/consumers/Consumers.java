@@ -1,6 +1,8 @@
 package dev.handover.spring.internal.consumers;
 
+import dev.handover.Registration;
 import dev.handover.logging.Loggers;
+import dev.handover.ops.OpsModel;
 import dev.handover.spring.internal.lifecycle.InstanceColour;
 import dev.handover.spring.internal.lifecycle.NodeElections;
 import dev.handover.spring.internal.methods.Caller;
@@ -8,34 +10,37 @@ import dev.handover.spring.internal.methods.JobMethods;
 import dev.handover.spring.internal.methods.LeadershipSources;
 import dev.handover.spring.internal.methods.MethodProtection;
 import dev.handover.spring.internal.methods.Protection;
-import dev.handover.spring.internal.properties.BlueGreenProperties;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.SmartApplicationListener;
 import org.springframework.core.NativeDetector;
 import org.springframework.core.env.Environment;
 
 /** Finds the application's listener containers, and gives a gate to each that follows a colour or a leadership. */
-public final class Consumers implements SmartInitializingSingleton, SmartLifecycle {
+public final class Consumers implements SmartInitializingSingleton, SmartLifecycle, SmartApplicationListener {
     public static final String BEAN = "handoverConsumers";
-    static final String EXEMPT = BlueGreenProperties.PREFIX + "exempt-listeners";
 
     private static final Logger LOG = Loggers.of(Consumers.class);
 
-    /** @param owner the registry, or the container if that is a bean */
+    /** @param owner the registry or the service of bindings, or the container if that is a bean */
     private record Key(Object owner, String id) {}
 
     private final ConfigurableListableBeanFactory beans;
@@ -44,6 +49,9 @@ public final class Consumers implements SmartInitializingSingleton, SmartLifecyc
     private final Duration limit;
     private final Map<Key, ContainerGate> gates = new ConcurrentHashMap<>();
     private final List<Listener> exempted = new CopyOnWriteArrayList<>();
+    private final ListenerHealth health = new ListenerHealth(gates.values());
+    private final StreamBindings bindings = new StreamBindings();
+    private Registration shown = () -> {};
     private volatile boolean running;
     private boolean hasStarted;
 
@@ -51,9 +59,13 @@ public final class Consumers implements SmartInitializingSingleton, SmartLifecyc
         this.beans = beans;
         this.colour = colour;
         Binder settings = Binder.get(environment);
-        exempt = settings.bind(EXEMPT, Bindable.setOf(String.class)).orElseGet(Set::of);
+        exempt = settings.bind(Listener.EXEMPT, Bindable.setOf(String.class)).orElseGet(Set::of);
         limit = settings.bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
                 .orElseGet(() -> Duration.ofSeconds(30));
+    }
+
+    public ListenerHealth health() {
+        return health;
     }
 
     /** Adds the containers that are beans. Only now is it known which of them a template uses for its replies. */
@@ -97,20 +109,81 @@ public final class Consumers implements SmartInitializingSingleton, SmartLifecyc
                 ? Listener.ofClass(described.id(), receiver, Caller::isCallback)
                 : described;
         boolean isExempt = exempt.contains(listener.name());
+        boolean followsColour = colour.isUsed() && !isExempt;
+        boolean hasGate =
+                followsColour || (listener.leadership() != null && !sources().runsEverywhere());
+        Deliveries deliveries = Deliveries.NONE;
         if (isExempt) {
             exempted.add(listener);
         } else if (!NativeDetector.inNativeImage()) { // which cannot create proxies
-            broker.advise(container, new DeliveryAdvice(listener.name(), colour));
-            colour.declareListener(listener.name());
+            deliveries = hasGate && !broker.repeatsMessages(container) ? counted(listener) : deliveries;
+            broker.watch(container, deliveries);
         }
-        boolean followsColour = colour.isUsed() && !isExempt;
-        if (!followsColour && (listener.leadership() == null || sources().runsEverywhere())) {
-            return null;
-        }
+        return hasGate
+                ? addGate(owner, listener, broker.control(container, limit, beans), deliveries, followsColour)
+                : null;
+    }
+
+    private Deliveries counted(Listener listener) {
+        String name = listener.name();
+        colour.declareListener(name);
+        return new Deliveries((nanos, failed) -> colour.recordMessage(name, nanos, failed), System::nanoTime);
+    }
+
+    private ContainerGate addGate(
+            Object owner, Listener listener, Container container, Deliveries deliveries, boolean followsColour) {
         ContainerGate gate = new ContainerGate(
-                listener, broker.control(container, limit), colour, followsColour, beans.getBean(JobMethods.class));
+                listener, container, deliveries, colour, followsColour, beans.getBean(JobMethods.class));
         gates.put(new Key(owner, listener.id()), gate);
         return gate;
+    }
+
+    /** Surrounds the binding of an input of Spring Cloud Stream. */
+    @Nullable
+    Object bind(Object service, Object input, String name, MethodInvocation binding) throws Throwable {
+        Listener listener = new Listener(name, List.of());
+        if (exempt.contains(name)) {
+            exempted.add(listener);
+            return binding.proceed();
+        } else if (!colour.isUsed() || !bindings.admit(service, input, name)) {
+            return binding.proceed();
+        }
+        Deliveries deliveries = counted(listener);
+        Container container = bindings.add(service, input, name, deliveries, limit);
+        Object result;
+        try {
+            result = binding.proceed();
+        } catch (Throwable e) {
+            bindings.remove(name);
+            throw e;
+        }
+        bindings.bound(name, (Collection<?>) Objects.requireNonNull(result));
+        ContainerGate gate = addGate(service, listener, container, deliveries, true);
+        if (running) {
+            container.want(container.startsByItself());
+            open(gate);
+        }
+        return result;
+    }
+
+    void unbind(Object service, String name) {
+        remove(service, name);
+        bindings.remove(name);
+    }
+
+    @Override
+    public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
+        return type.getName().startsWith("org.springframework.amqp.")
+                || type.getName().equals(StreamBinding.CREATED);
+    }
+
+    @Override
+    public void onApplicationEvent(ApplicationEvent event) {
+        if (event.getClass().getName().equals(StreamBinding.CREATED)) {
+            bindings.created(event.getSource());
+        } else {
+            gates.values().forEach(gate -> gate.container().onEvent(event));
+        }
     }
 
     /** Notes that a registry stops its containers, which has no effect on those that are held. */
@@ -151,9 +224,10 @@ public final class Consumers implements SmartInitializingSingleton, SmartLifecyc
             StartReport report = new StartReport(beans, List.copyOf(gates.values()));
             report.warnOfUncontrolled(leaderOnlyMethods());
             if (colour.isUsed()) {
-                report.nameWorkOfBothColours(exempt, exempted);
+                report.nameWorkOfBothColours(exempt, exempted, bindings.unheld());
             }
         }
+        beans.getBeanProvider(OpsModel.class).ifUnique(model -> shown = model.items(health::items));
         for (ContainerGate gate : gates.values()) {
             if (gate.container().startsByItself()) {
                 gate.container().want(true);
@@ -189,6 +263,7 @@ public final class Consumers implements SmartInitializingSingleton, SmartLifecyc
     @Override
     public void stop() {
         running = false;
+        shown.close();
         gates.values().forEach(ContainerGate::stop);
         if (!Polling.until(limit, () -> gates.values().stream().allMatch(ContainerGate::hasEnded))) {
             LOG.warn(

@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.SmartLifecycle;
 
 /**
@@ -80,7 +82,27 @@ class Container {
         wasSeenRunning = target.isRunning();
     }
 
-    /** Ends the hold. May be repeated after it has thrown. */
+    /**
+     * Makes the broker keep the messages that a start would have subscribed to, without taking any. Is called during
+     * the first hold, and again after it has thrown.
+     *
+     * @return why the listener can miss messages in spite of that, and the remedy; null if it cannot
+     */
+    @Nullable
+    String keepMessages() {
+        return null;
+    }
+
+    /** Returns why the released container does not consume; null if it does, or if the application has stopped it. */
+    @Nullable
+    Fault fault() {
+        return null;
+    }
+
+    /** Gets the events of the libraries for messaging, also those of other containers. Any thread. */
+    void onEvent(ApplicationEvent event) {}
+
+    /** Ends the hold. After an exception, it needs another hold before it is repeated. */
     void release() {
         if (wanted) {
             target.start();

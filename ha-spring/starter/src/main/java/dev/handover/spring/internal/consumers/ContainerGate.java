@@ -24,25 +24,39 @@ final class ContainerGate {
     private static final Duration LOOK = Duration.ofMillis(100);
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration STOP_WAIT = Duration.ofSeconds(2);
+    private static final Duration KEEP_RETRY = Duration.ofSeconds(5);
+    private static final Fault STARTING = Fault.waiting("is still starting");
+    private static final Fault BLOCKED = Fault.waiting("only retries messages that fail");
 
     private final Listener listener;
     private final Container container;
+    private final Deliveries deliveries;
     private final InstanceColour colour;
     private final boolean followsColour;
     private final JobMethods methods;
     private volatile @Nullable Thread thread;
     private volatile boolean stops;
     private volatile boolean isHeld = true;
+    private volatile @Nullable Outage outage;
 
     // These belong to the thread.
     private LeadershipSources.@Nullable Named leadership;
     private final List<Registration> term = new ArrayList<>();
     private boolean hasWarned;
+    private boolean isOutageLogged;
+    private boolean keepsMessages;
+    private @Nullable Long keepFailedNanos;
 
     ContainerGate(
-            Listener listener, Container container, InstanceColour colour, boolean followsColour, JobMethods methods) {
+            Listener listener,
+            Container container,
+            Deliveries deliveries,
+            InstanceColour colour,
+            boolean followsColour,
+            JobMethods methods) {
         this.listener = listener;
         this.container = container;
+        this.deliveries = deliveries;
         this.colour = colour;
         this.followsColour = followsColour;
         this.methods = methods;
@@ -59,6 +73,16 @@ final class ContainerGate {
 
     boolean followsColour() {
         return followsColour;
+    }
+
+    boolean isHeld() {
+        return isHeld;
+    }
+
+    /** Returns null unless the listener should consume and does not. */
+    @Nullable
+    Outage outage() {
+        return outage;
     }
 
     /** @param leader null unless the listener is {@code @LeaderOnly} */
@@ -101,6 +125,7 @@ final class ContainerGate {
             boolean isLast = stops;
             Duration pause = LOOK;
             try {
+                deliveries.settle();
                 look(isLast);
                 hasWarned = false;
             } catch (RuntimeException | LinkageError e) {
@@ -110,7 +135,6 @@ final class ContainerGate {
                                 "The listener {} could not be started or stopped. This is repeated; check its broker",
                                 listener.name());
                 hasWarned = true;
-                colour.recordMessage(listener.name(), 0, true);
                 pause = RETRY;
             }
             if (isLast && end()) {
@@ -137,13 +161,65 @@ final class ContainerGate {
             if (isHeld || hasWarned) {
                 release();
             }
-        } else if (isHeld) {
+            Fault fault = container.fault();
+            note(fault == null && deliveries.isBlocked() ? BLOCKED : fault);
+            return;
+        }
+        note(deliveries.isBlocked() ? BLOCKED : null); // a switch must know that the old version was blocked, too
+        if (isHeld) {
             container.keepHeld();
+            if (!isLast && !keepsMessages && (container.isWanted() || container.isRunning())) {
+                keepMessages();
+            }
         } else {
             container.hold();
             isHeld = true;
             endTerm();
             LOG.info("The listener {} takes no messages, because {}", listener.name(), obstacle);
+        }
+    }
+
+    private void note(@Nullable Fault fault) {
+        Outage before = outage;
+        if (fault == null) {
+            outage = null;
+            isOutageLogged = false;
+            return;
+        }
+        boolean continues = before != null && before.fault().isError() == fault.isError();
+        Outage now = new Outage(
+                listener.name(), fault, before != null && continues ? before.sinceNanos() : System.nanoTime());
+        outage = now;
+        if (!isOutageLogged && now.hasLasted()) {
+            isOutageLogged = true;
+            LOG.warn("Messages are not consumed: {}", now);
+        }
+    }
+
+    private void keepMessages() {
+        Long failedNanos = keepFailedNanos;
+        if (failedNanos != null && System.nanoTime() - failedNanos < KEEP_RETRY.toNanos()) {
+            return;
+        }
+        try {
+            String risk = container.keepMessages();
+            keepsMessages = true;
+            if (risk != null) {
+                LOG.warn(
+                        "The listener {} can miss messages while it is held back, because {}. If every instance needs"
+                                + " the messages, add it to {} instead",
+                        listener.name(),
+                        risk,
+                        Listener.EXEMPT);
+            }
+        } catch (RuntimeException e) {
+            keepFailedNanos = System.nanoTime();
+            LOG.atLevel(failedNanos == null ? Level.WARN : Level.DEBUG)
+                    .setCause(e)
+                    .log(
+                            "The broker could not be asked to keep the messages of the listener {}, which is held"
+                                    + " back. This is repeated; check the broker",
+                            listener.name());
         }
     }
 
@@ -170,7 +246,17 @@ final class ContainerGate {
             term.add(methods.open(new ListenerTerm(listener.methods(), leader, leading, () -> awaitStop(leader))));
         }
         isHeld = false;
-        container.release();
+        if (outage == null) {
+            note(STARTING);
+        }
+        try {
+            container.release();
+        } catch (RuntimeException | LinkageError e) {
+            note(Fault.error("cannot start", e));
+            container.hold(); // it may count as running, and would then ignore the next start
+            throw e;
+        }
+        keepsMessages = true;
         if (container.isRunning()) {
             LOG.info("The listener {} takes messages", listener.name());
         }

@@ -1,30 +1,43 @@
 package dev.handover.spring.internal.consumers;
 
-import dev.handover.spring.internal.lifecycle.InstanceColour;
 import dev.handover.spring.internal.methods.MessageScope;
 import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.function.Function;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ProxyFactory;
 
 /**
- * Surrounds each call of a container's listener, including the conversion of the message, and reports its outcome.
+ * Surrounds each call of a listener, including the conversion of the message, for containers without a hook for that.
+ *
+ * @param identity recognizes one of the library's messages
  */
-record DeliveryAdvice(String listener, InstanceColour colour) implements MethodInterceptor {
+record DeliveryAdvice(Deliveries deliveries, Function<Object, Deliveries.Id> identity) implements MethodInterceptor {
     @Override
     public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
-        if (!invocation.getMethod().getName().startsWith("onMessage")) {
+        if (!invocation.getMethod().getName().startsWith("onMessage")
+                || invocation.getArguments().length == 0
+                || invocation.getArguments()[0] == null) {
             return invocation.proceed();
         }
+        Object data = invocation.getArguments()[0];
+        List<?> batch = data instanceof List<?> several ? several : List.of(data);
+        List<Deliveries.Id> messages =
+                deliveries.counts() ? batch.stream().map(identity).toList() : List.of();
         long beganNanos = System.nanoTime();
-        boolean failed = true;
+        boolean outer = MessageScope.set(true);
         try {
-            Object result = MessageScope.proceed(invocation);
-            failed = false;
+            Object result = invocation.proceed();
+            long nanos = System.nanoTime() - beganNanos;
+            messages.forEach(id -> deliveries.succeeded(id, nanos / messages.size()));
             return result;
+        } catch (Throwable e) {
+            messages.forEach(deliveries::failed);
+            throw e;
         } finally {
-            colour.recordMessage(listener, System.nanoTime() - beganNanos, failed);
+            MessageScope.set(outer);
         }
     }
 

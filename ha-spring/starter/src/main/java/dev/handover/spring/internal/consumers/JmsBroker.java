@@ -2,12 +2,15 @@ package dev.handover.spring.internal.consumers;
 
 import dev.handover.logging.Loggers;
 import dev.handover.spring.internal.fields.SpringField;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.jms.config.JmsListenerEndpoint;
 import org.springframework.jms.config.JmsListenerEndpointRegistry;
@@ -50,13 +53,23 @@ final class JmsBroker implements Broker {
     }
 
     @Override
-    public void advise(SmartLifecycle container, DeliveryAdvice advice) {
+    public void watch(SmartLifecycle container, Deliveries deliveries) {
+        DeliveryAdvice advice = new DeliveryAdvice(deliveries, JmsBroker::id);
         ((AbstractMessageListenerContainer) container)
                 .setupMessageListener(advice.around(Objects.requireNonNull(listenerOf(container))));
     }
 
+    private static Deliveries.Id id(Object message) {
+        try {
+            return new Deliveries.Id(Objects.requireNonNullElseGet(((Message) message).getJMSMessageID(), Object::new));
+        } catch (JMSException e) {
+            LOG.debug("A message has no readable id, so each attempt at it counts", e);
+            return new Deliveries.Id(new Object());
+        }
+    }
+
     @Override
-    public Container control(SmartLifecycle container, Duration limit) {
+    public Container control(SmartLifecycle container, Duration limit, ListableBeanFactory beans) {
         AbstractMessageListenerContainer target = (AbstractMessageListenerContainer) container;
         target.setAcceptMessagesWhileStopping(true); // without a transaction, a rejected message is lost
         if (target.getConnectionFactory() instanceof CachingConnectionFactory cache && cache.isCacheConsumers()) {
@@ -80,6 +93,8 @@ final class JmsBroker implements Broker {
     private static final class Polled extends Container {
         /** Lets former threads end before the flag is set, because they would otherwise schedule themselves again. */
         private static final long SETTLING_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+        private static final Fault DISCONNECTED = Fault.error("cannot connect to its destination", null);
 
         private final DefaultMessageListenerContainer target;
         private final Duration limit;
@@ -146,6 +161,18 @@ final class JmsBroker implements Broker {
         }
 
         @Override
+        @Nullable
+        String keepMessages() {
+            return JmsSubscription.keep(target);
+        }
+
+        @Override
+        @Nullable
+        Fault fault() {
+            return isRunning() && target.isRecovering() ? DISCONNECTED : null;
+        }
+
+        @Override
         void end() {
             super.end();
             target.stop();
@@ -168,6 +195,12 @@ final class JmsBroker implements Broker {
             target.shutdown(); // closing a consumer waits for its listener
             ClosedConsumers.discard(target); // otherwise a start creates none
             target.initialize();
+        }
+
+        @Override
+        @Nullable
+        String keepMessages() {
+            return JmsSubscription.keep(target);
         }
     }
 }

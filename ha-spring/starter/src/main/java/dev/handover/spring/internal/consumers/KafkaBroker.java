@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import org.aopalliance.aop.Advice;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.kafka.annotation.KafkaHandler;
@@ -59,7 +60,18 @@ final class KafkaBroker implements Broker {
     }
 
     @Override
-    public void advise(SmartLifecycle container, DeliveryAdvice advice) {
+    public boolean repeatsMessages(SmartLifecycle container) {
+        return container instanceof AbstractMessageListenerContainer<?, ?> usual
+                && usual.getMainListenerId() != null; // of a retry topic or its dead letters
+    }
+
+    @Override
+    public void watch(SmartLifecycle container, Deliveries deliveries) {
+        if (container instanceof AbstractMessageListenerContainer<?, ?> usual) {
+            KafkaOutcomes.watch(KafkaHooks.of(usual), deliveries);
+            return;
+        }
+        DeliveryAdvice advice = new DeliveryAdvice(deliveries, KafkaOutcomes::id); // share groups have no hooks
         ContainerProperties properties = properties(container);
         Advice[] chain = properties.getAdviceChain();
         if (chain.length > 0) { // a new listener would get the chain a second time
@@ -74,38 +86,9 @@ final class KafkaBroker implements Broker {
     }
 
     @Override
-    public Container control(SmartLifecycle container, Duration limit) {
-        return new Stopped((MessageListenerContainer) container, limit);
-    }
-
-    /** A hold stops the consumer, because a paused one keeps its partitions. */
-    private static final class Stopped extends Container {
-        private final MessageListenerContainer target;
-        private boolean isPausedHere;
-
-        Stopped(MessageListenerContainer target, Duration limit) {
-            super(target, limit, target::setAutoStartup);
-            this.target = target;
-            target.getContainerProperties().setStopImmediate(true); // the rest of a poll goes to the next consumer
-        }
-
-        /** Also pauses a container that the application starts itself, so that it gets no record before its stop. */
-        @Override
-        void hold() {
-            super.hold();
-            if (!startsByItself() && target instanceof AbstractMessageListenerContainer && !target.isPauseRequested()) {
-                isPausedHere = true;
-                target.pause();
-            }
-        }
-
-        @Override
-        void release() {
-            if (isPausedHere) {
-                isPausedHere = false;
-                target.resume();
-            }
-            super.release();
-        }
+    public Container control(SmartLifecycle container, Duration limit, ListableBeanFactory beans) {
+        return container instanceof AbstractMessageListenerContainer<?, ?> usual
+                ? new KafkaContainer(usual, limit)
+                : new Container(container, limit, ((MessageListenerContainer) container)::setAutoStartup);
     }
 }

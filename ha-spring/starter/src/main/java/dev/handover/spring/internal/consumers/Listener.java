@@ -1,6 +1,7 @@
 package dev.handover.spring.internal.consumers;
 
 import dev.handover.spring.LeaderOnly;
+import dev.handover.spring.internal.properties.BlueGreenProperties;
 import java.lang.reflect.Method;
 import java.util.Comparator;
 import java.util.List;
@@ -21,6 +22,8 @@ import org.springframework.util.ReflectionUtils;
  * @param methods those that the container calls, as far as they are known
  */
 record Listener(String id, List<Method> methods) {
+    static final String EXEMPT = BlueGreenProperties.PREFIX + "exempt-listeners";
+
     /** Spring numbers listeners without an id. Retry topics add a suffix. */
     private static final Pattern GENERATED = Pattern.compile("org\\.springframework\\..*#\\d+(.*)");
 

@@ -3,6 +3,7 @@ package dev.handover.spring.internal.consumers;
 import dev.handover.spring.internal.fields.SpringField;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,7 @@ import org.springframework.amqp.core.AmqpTemplate;
 import org.springframework.amqp.core.AsyncAmqpTemplate;
 import org.springframework.amqp.core.Message;
 import org.springframework.amqp.core.MessageListener;
+import org.springframework.amqp.core.MessageProperties;
 import org.springframework.amqp.rabbit.annotation.RabbitHandler;
 import org.springframework.amqp.rabbit.listener.AbstractMessageListenerContainer;
 import org.springframework.amqp.rabbit.listener.DirectReplyToMessageListenerContainer;
@@ -19,6 +21,7 @@ import org.springframework.amqp.rabbit.listener.MultiMethodRabbitListenerEndpoin
 import org.springframework.amqp.rabbit.listener.RabbitListenerEndpoint;
 import org.springframework.amqp.rabbit.listener.RabbitListenerEndpointRegistry;
 import org.springframework.amqp.rabbit.listener.SimpleMessageListenerContainer;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
@@ -66,26 +69,39 @@ final class RabbitBroker implements Broker {
     }
 
     @Override
-    public void advise(SmartLifecycle container, DeliveryAdvice advice) {
+    public void watch(SmartLifecycle container, Deliveries deliveries) {
+        DeliveryAdvice advice = new DeliveryAdvice(deliveries, data -> id((Message) data));
         ((AbstractMessageListenerContainer) container)
                 .setMessageListener((MessageListener) advice.around(Objects.requireNonNull(listenerOf(container))));
     }
 
+    /** A message need not have an id, and each delivery has a tag of its own. */
+    private static Deliveries.Id id(Message message) {
+        MessageProperties properties = message.getMessageProperties();
+        boolean isRepeated = Boolean.TRUE.equals(properties.getRedelivered())
+                || properties.getHeaders().containsKey("x-death");
+        return new Deliveries.Id(
+                Arrays.asList(properties.getMessageId(), Arrays.hashCode(message.getBody())),
+                isRepeated ? null : Arrays.asList(properties.getConsumerTag(), properties.getDeliveryTag()));
+    }
+
     @Override
-    public Container control(SmartLifecycle container, Duration limit) {
+    public Container control(SmartLifecycle container, Duration limit, ListableBeanFactory beans) {
         AbstractMessageListenerContainer target = (AbstractMessageListenerContainer) container;
         SpringField.RABBIT_SHUTDOWN_MILLIS // the listener is interrupted after it
                 .read(target)
                 .ifPresent(millis -> target.setShutdownTimeout(Math.max(millis, limit.toMillis())));
-        return target.getAcknowledgeMode().isAutoAck() ? new Draining(target, limit) : new Requeuing(target, limit);
+        return target.getAcknowledgeMode().isAutoAck()
+                ? new Draining(target, limit, beans)
+                : new Requeuing(target, limit, beans);
     }
 
     /** Handles its prefetched messages before it stops, because the broker expects no acknowledgement for them. */
-    private static final class Draining extends Container {
+    private static final class Draining extends RabbitContainer {
         private final AbstractMessageListenerContainer target;
 
-        Draining(AbstractMessageListenerContainer target, Duration limit) {
-            super(target, limit, target::setAutoStartup);
+        Draining(AbstractMessageListenerContainer target, Duration limit, ListableBeanFactory beans) {
+            super(target, limit, beans);
             this.target = target;
         }
 
@@ -102,13 +118,13 @@ final class RabbitBroker implements Broker {
     }
 
     /** Gives prefetched messages back to the broker, also if the application starts the container during a hold. */
-    private static final class Requeuing extends Container {
+    private static final class Requeuing extends RabbitContainer {
         private static final Duration STOP_WAIT = Duration.ofSeconds(10);
 
         private volatile boolean isHeld;
 
-        Requeuing(AbstractMessageListenerContainer target, Duration limit) {
-            super(target, limit, target::setAutoStartup);
+        Requeuing(AbstractMessageListenerContainer target, Duration limit, ListableBeanFactory beans) {
+            super(target, limit, beans);
             // A direct container would notice a forced stop only at its next message.
             target.setForceStop(target instanceof SimpleMessageListenerContainer);
             target.addAfterReceivePostProcessors(this::admit);

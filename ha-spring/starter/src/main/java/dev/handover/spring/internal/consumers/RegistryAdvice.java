@@ -9,15 +9,17 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
 
-/** Shows {@link Consumers} each container of an endpoint registry before it starts. These are no beans. */
+/** Shows {@link Consumers} each container of a registry, and each binding, before it starts. These are no beans. */
 public final class RegistryAdvice extends AbstractBeanFactoryAwareAdvisingPostProcessor {
     private static final long serialVersionUID = 1L;
 
     public RegistryAdvice(Supplier<Consumers> consumers) {
         MethodInterceptor interceptor = invocation -> intercept(invocation, consumers.get());
         NameMatchMethodPointcutAdvisor calls = new NameMatchMethodPointcutAdvisor(interceptor);
-        calls.setMappedNames("registerListenerContainer", "unregisterListenerContainer", "stop");
-        calls.setClassFilter(type -> Brokers.ofRegistry(type).isPresent() && !Modifier.isFinal(type.getModifiers()));
+        calls.setMappedNames(
+                "registerListenerContainer", "unregisterListenerContainer", "stop", "bindConsumer", "unbindConsumers");
+        calls.setClassFilter(type -> (Brokers.ofRegistry(type).isPresent() || Brokers.isBindingService(type))
+                && !Modifier.isFinal(type.getModifiers()));
         advisor = calls;
         setProxyTargetClass(true);
     }
@@ -28,6 +30,11 @@ public final class RegistryAdvice extends AbstractBeanFactoryAwareAdvisingPostPr
         switch (invocation.getMethod().getName()) {
             case "stop" -> consumers.stoppedAll(registry);
             case "unregisterListenerContainer" -> consumers.remove(registry, String.valueOf(arguments[0]));
+            case "unbindConsumers" -> consumers.unbind(registry, String.valueOf(arguments[0]));
+            case "bindConsumer" -> {
+                return consumers.bind(
+                        registry, Objects.requireNonNull(arguments[0]), String.valueOf(arguments[1]), invocation);
+            }
             default -> {
                 boolean startsNow = arguments.length == 3 && Boolean.TRUE.equals(arguments[2]);
                 if (startsNow) {

@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
@@ -27,11 +28,10 @@ import org.springframework.util.ReflectionUtils;
 final class StartReport {
     private static final Logger LOG = Loggers.of(StartReport.class);
     private static final String SCHEDULER_LOCK = "net.javacrumbs.shedlock.spring.annotation.SchedulerLock";
-    /** Types of beans that fetch work by themselves. */
+    private static final String QUARTZ = "org.quartz.Scheduler";
+    /** Types of beans that fetch messages by themselves. */
     private static final List<String> POLLERS = List.of(
-            "org.quartz.Scheduler",
             "org.springframework.integration.endpoint.SourcePollingChannelAdapter",
-            "org.springframework.cloud.stream.binding.InputBindingLifecycle",
             "org.springframework.kafka.config.StreamsBuilderFactoryBean");
 
     private final ConfigurableListableBeanFactory beans;
@@ -70,7 +70,7 @@ final class StartReport {
                 .contains(method));
     }
 
-    void nameWorkOfBothColours(Set<String> exempt, List<Listener> exempted) {
+    void nameWorkOfBothColours(Set<String> exempt, List<Listener> exempted, Set<String> unheldBindings) {
         List<String> following = gates.stream()
                 .filter(ContainerGate::followsColour)
                 .map(gate -> gate.listener().name())
@@ -80,19 +80,12 @@ final class StartReport {
             LOG.info(
                     "These listeners run only while this colour is live: {}. If every instance needs one, add it to {}",
                     following,
-                    Consumers.EXEMPT);
+                    Listener.EXEMPT);
         }
-        Set<String> everywhere = new TreeSet<>();
+        Set<String> consumers = new TreeSet<>(unheldBindings);
+        POLLERS.forEach(type -> consumers.addAll(beansOf(type)));
+        Set<String> everywhere = new TreeSet<>(beansOf(QUARTZ));
         exempted.forEach(listener -> everywhere.add(listener.name()));
-        List<String> unknown =
-                exempt.stream().filter(name -> !everywhere.contains(name)).toList();
-        if (!unknown.isEmpty()) {
-            LOG.warn(
-                    "{} names {}, but there is no such listener so far. Use one of {}",
-                    Consumers.EXEMPT,
-                    unknown,
-                    following);
-        }
         boolean schedules = beans.containsBean(ScheduledProcessor.BEAN);
         applicationMethods()
                 .filter(method -> (schedules && isUnlockedSchedule(method)) || Caller.of(method) == Caller.BROKER)
@@ -100,13 +93,31 @@ final class StartReport {
                 .filter(method -> listenersOf(method).findAny().isEmpty())
                 .filter(method -> exempted.stream()
                         .noneMatch(listener -> listener.methods().contains(method)))
-                .forEach(method -> everywhere.add(Listener.label(method)));
-        POLLERS.forEach(type -> everywhere.addAll(beansOf(type)));
+                .forEach(method ->
+                        (Caller.of(method) == Caller.BROKER ? consumers : everywhere).add(Listener.label(method)));
+        exempt.stream().filter(consumers::remove).forEach(everywhere::add);
+        List<String> unknown =
+                exempt.stream().filter(name -> !everywhere.contains(name)).toList();
+        if (!unknown.isEmpty()) {
+            LOG.warn(
+                    "{} names {}, but there is no such listener so far. Use one of {}",
+                    Listener.EXEMPT,
+                    unknown,
+                    following);
+        }
         if (!everywhere.isEmpty()) {
             LOG.info(
                     "This work runs on both colours, also on a version that is untried or rejected: {}. To keep it on"
                             + " the live colour, use @LeaderOnly on a job, or BlueGreen.whileLive",
                     everywhere);
+        }
+        if (!consumers.isEmpty()) {
+            LOG.warn(
+                    "Handover cannot hold these consumers back, so they take messages on both colours, also on a"
+                            + " version that is untried or rejected: {}. Start them in BlueGreen.whileLive, or give a"
+                            + " binding a group. If every instance needs one, add it to {}",
+                    consumers,
+                    Listener.EXEMPT);
         }
     }
 
@@ -140,7 +151,9 @@ final class StartReport {
     private List<String> beansOf(String type) {
         ClassLoader loader = beans.getBeanClassLoader();
         return ClassUtils.isPresent(type, loader)
-                ? List.of(beans.getBeanNamesForType(ClassUtils.resolveClassName(type, loader), false, false))
+                ? Stream.of(beans.getBeanNamesForType(ClassUtils.resolveClassName(type, loader), false, false))
+                        .map(BeanFactoryUtils::transformedBeanName)
+                        .toList()
                 : List.of();
     }
 }

@@ -6,6 +6,7 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.springframework.aot.hint.RuntimeHints;
@@ -14,7 +15,7 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * A setting of Spring that has a public setter and no public getter. Such fields are never written, and {@code
+ * A setting of Spring that has no public getter in some supported version. Such fields are never written, and {@code
  * SpringBootVersionsIT} reads each with every supported version.
  *
  * @param <T> the type of the value
@@ -26,6 +27,9 @@ import org.springframework.util.ReflectionUtils;
 public record SpringField<T>(String owner, String name, Class<T> type, String remedy) {
     private static final Logger LOG = Loggers.of(SpringField.class);
     private static final String SET_DRAIN_TIMEOUT = "Set handover.drain-timeout to the time that jobs need at a stop";
+    private static final String KAFKA_CONTAINER = "org.springframework.kafka.listener.AbstractMessageListenerContainer";
+    private static final String EXEMPT_LISTENER =
+            "A switch does not see the messages of Kafka listeners. Use a version of Spring that Handover supports";
 
     public static final SpringField<Long> POOL_TERMINATION_MILLIS = new SpringField<>(
             "org.springframework.scheduling.concurrent.ExecutorConfigurationSupport",
@@ -57,6 +61,12 @@ public record SpringField<T>(String owner, String name, Class<T> type, String re
             "alwaysStartAfterRefresh",
             Boolean.class,
             "Set autoStartup on containers that you register later, or start them yourself");
+    public static final SpringField<Object> KAFKA_RECORD_INTERCEPTOR =
+            new SpringField<>(KAFKA_CONTAINER, "recordInterceptor", Object.class, EXEMPT_LISTENER);
+    public static final SpringField<Object> KAFKA_BATCH_INTERCEPTOR =
+            new SpringField<>(KAFKA_CONTAINER, "batchInterceptor", Object.class, EXEMPT_LISTENER);
+    public static final SpringField<Object> KAFKA_CONSUMER_FACTORY = new SpringField<>(
+            KAFKA_CONTAINER, "consumerFactory", Object.class, "Set auto.offset.reset to earliest for new listeners");
 
     public static final List<SpringField<?>> ALL = List.of(
             POOL_TERMINATION_MILLIS,
@@ -64,7 +74,10 @@ public record SpringField<T>(String owner, String name, Class<T> type, String re
             JMS_RECEIVE_MILLIS,
             JMS_RECOVERS,
             RABBIT_SHUTDOWN_MILLIS,
-            KAFKA_ALWAYS_STARTS);
+            KAFKA_ALWAYS_STARTS,
+            KAFKA_RECORD_INTERCEPTOR,
+            KAFKA_BATCH_INTERCEPTOR,
+            KAFKA_CONSUMER_FACTORY);
 
     /** Returns the value in an instance of the owner. Warns and returns nothing if it cannot be read. */
     public Optional<T> read(Object target) {
@@ -73,8 +86,22 @@ public record SpringField<T>(String owner, String name, Class<T> type, String re
         if (type.isInstance(value)) {
             return Optional.of(type.cast(value));
         }
-        LOG.warn("Handover cannot read {} of {} in this version of Spring. {}", name, owner, remedy);
+        warn();
         return Optional.empty();
+    }
+
+    /** Passes on a value that may be null. Warns instead if it cannot be read. */
+    public void ifReadable(Object target, Consumer<@Nullable T> action) {
+        Field field = find(target.getClass());
+        if (field != null && field.trySetAccessible()) {
+            action.accept(type.cast(ReflectionUtils.getField(field, target)));
+        } else {
+            warn();
+        }
+    }
+
+    private void warn() {
+        LOG.warn("Handover cannot read {} of {} in this version of Spring. {}", name, owner, remedy);
     }
 
     /** Ignores a field of the same name in a subclass. */

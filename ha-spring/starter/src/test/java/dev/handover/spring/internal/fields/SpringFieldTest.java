@@ -34,8 +34,10 @@ class SpringFieldTest {
     void shouldFindEveryFieldForANativeImage() {
         RuntimeHints hints = new RuntimeHints();
         new SpringField.Hints().registerHints(hints, getClass().getClassLoader());
-        assertThat(hints.reflection().typeHints().map(hint -> hint.getType().getName()))
-                .containsExactlyInAnyOrderElementsOf(
-                        SpringField.ALL.stream().map(SpringField::owner).toList());
+        assertThat(hints.reflection().typeHints().flatMap(hint -> hint.fields()
+                        .map(field -> hint.getType().getName() + "." + field.getName())))
+                .containsExactlyInAnyOrderElementsOf(SpringField.ALL.stream()
+                        .map(field -> field.owner() + "." + field.name())
+                        .toList());
     }
 }

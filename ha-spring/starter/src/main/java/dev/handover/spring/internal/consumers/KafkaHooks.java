@@ -1,0 +1,79 @@
+package dev.handover.spring.internal.consumers;
+
+import dev.handover.spring.internal.fields.SpringField;
+import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.PropertyAccessorFactory;
+import org.springframework.kafka.listener.AbstractMessageListenerContainer;
+import org.springframework.kafka.listener.AfterRollbackProcessor;
+import org.springframework.kafka.listener.BatchInterceptor;
+import org.springframework.kafka.listener.CommonErrorHandler;
+import org.springframework.kafka.listener.CompositeBatchInterceptor;
+import org.springframework.kafka.listener.CompositeRecordInterceptor;
+import org.springframework.kafka.listener.DefaultErrorHandler;
+import org.springframework.kafka.listener.RecordInterceptor;
+
+/** Adds hooks to a Kafka container, and keeps those of the application. */
+@SuppressWarnings("unchecked") // no hook depends on the types of keys and values
+record KafkaHooks(AbstractMessageListenerContainer<Object, Object> container) {
+    static KafkaHooks of(AbstractMessageListenerContainer<?, ?> container) {
+        return new KafkaHooks((AbstractMessageListenerContainer<Object, Object>) container);
+    }
+
+    /** Puts an interceptor before the present ones. Does nothing unless these can be read. */
+    <T extends RecordInterceptor<Object, Object> & BatchInterceptor<Object, Object>> void addFirst(T own) {
+        add(own, true);
+    }
+
+    <T extends RecordInterceptor<Object, Object> & BatchInterceptor<Object, Object>> void addLast(T own) {
+        add(own, false);
+    }
+
+    private <T extends RecordInterceptor<Object, Object> & BatchInterceptor<Object, Object>> void add(
+            T own, boolean isFirst) {
+        SpringField.KAFKA_RECORD_INTERCEPTOR.ifReadable(container, present -> {
+            var other = (RecordInterceptor<Object, Object>) present;
+            container.setRecordInterceptor(
+                    other == null
+                            ? own
+                            : new CompositeRecordInterceptor<>(isFirst ? own : other, isFirst ? other : own));
+        });
+        SpringField.KAFKA_BATCH_INTERCEPTOR.ifReadable(container, present -> {
+            var other = (BatchInterceptor<Object, Object>) present;
+            container.setBatchInterceptor(
+                    other == null
+                            ? own
+                            : new CompositeBatchInterceptor<>(isFirst ? own : other, isFirst ? other : own));
+        });
+    }
+
+    /** Surrounds the error handler that the container would use, if any. */
+    void aroundErrorHandler(MethodInterceptor advice) {
+        CommonErrorHandler handler = container.getCommonErrorHandler();
+        if (handler != null || !isTransactional()) {
+            container.setCommonErrorHandler(
+                    (CommonErrorHandler) proxy(handler == null ? new DefaultErrorHandler() : handler, advice));
+        }
+    }
+
+    void aroundAfterRollback(MethodInterceptor advice) {
+        container.setAfterRollbackProcessor(
+                (AfterRollbackProcessor<Object, Object>) proxy(container.getAfterRollbackProcessor(), advice));
+    }
+
+    /** A proxy also passes on the default methods that later versions of the interfaces add. */
+    private static Object proxy(Object target, MethodInterceptor advice) {
+        ProxyFactory proxy = new ProxyFactory(target);
+        proxy.addAdvice(advice);
+        return proxy.getProxy(target.getClass().getClassLoader());
+    }
+
+    /** Asks by name, because the second property is marked for removal. */
+    boolean isTransactional() {
+        BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(container.getContainerProperties());
+        return Stream.of("kafkaAwareTransactionManager", "transactionManager")
+                .anyMatch(name -> properties.isReadableProperty(name) && properties.getPropertyValue(name) != null);
+    }
+}
