@@ -10,9 +10,12 @@ import dev.handover.Await;
 import dev.handover.ProjectFiles;
 import dev.handover.harness.Child;
 import dev.handover.spring.LeaderOnly;
+import dev.handover.spring.internal.consumers.Consumers;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -116,21 +119,23 @@ abstract class BrokerContract {
     void shouldLoseNoMessageInARollBackASwitchTheWayBackAndAKill(@TempDir Path directory) throws Exception {
         try (Deployment deployment = new Deployment(broker, directory)) {
             List<Child> blue = List.of(deployment.start("blue"), deployment.start("blue"));
-            Child green = deployment.start("green");
-            List.of(blue.get(0), blue.get(1), green).forEach(worker -> worker.awaitLine("STARTED"));
+            List<Child> green = List.of(deployment.start("green"), deployment.start("green"));
+            Stream.concat(blue.stream(), green.stream()).forEach(worker -> worker.awaitLine("STARTED"));
             deployment.awaitMore();
             assertThat(Deployment.handledBy(green)).as("before it was live").isEmpty();
 
-            assertThat(command(green, "switch and fail")).contains("ROLLED_BACK to blue", "errors");
-            awaitHeld(green);
+            green.forEach(worker -> command(worker, "fail"));
+            assertThat(command(green.get(0), "switch")).contains("ROLLED_BACK to blue", "errors");
+            green.forEach(BrokerContract::awaitHeld);
             deployment.awaitMore();
 
-            assertThat(command(green, "switch")).contains("COMMITTED to green");
+            green.forEach(worker -> command(worker, "work"));
+            assertThat(command(green.get(0), "switch")).contains("COMMITTED to green");
             blue.forEach(BrokerContract::awaitHeld);
             assertThat(deployment.awaitMore()).isSubsetOf(Deployment.handledBy(green));
 
             assertThat(command(blue.get(0), "switch")).contains("to blue:");
-            awaitHeld(green);
+            green.forEach(BrokerContract::awaitHeld);
             List<String> ofGreen = Deployment.handledBy(green);
             List<String> single = deployment.awaitMore().stream()
                     .filter(message -> message.startsWith("single"))
@@ -148,7 +153,7 @@ abstract class BrokerContract {
 
     private static String command(Child worker, String command) {
         worker.writeLine(command);
-        return worker.nextLine("the end of the switch", line -> line.startsWith("SWITCHED"));
+        return worker.nextLine("the answer to " + command, line -> line.startsWith("SWITCHED") || line.equals("DONE"));
     }
 
     private static void awaitHeld(Child worker) {
@@ -241,6 +246,34 @@ abstract class BrokerContract {
             send("2");
             a.awaitHandled("2");
         });
+    }
+
+    record Picky(Instance instance) {
+        @JmsListener(destination = "${queue}")
+        @RabbitListener(queues = "${queue}")
+        @KafkaListener(topics = "${queue}", groupId = "${queue}")
+        public void on(String message) {
+            instance.handle(message);
+            if (message.equals("bad") && Collections.frequency(instance.handled, "bad") < 3) {
+                throw new IllegalStateException("a row is locked");
+            }
+        }
+    }
+
+    @Test
+    void shouldCountAMessageOnceHoweverOftenItIsDelivered() {
+        send("bad", "2");
+        a.isLive = true;
+        a.coloured(broker, queue).withBean(Picky.class).run(context -> {
+            Await.until("all attempts are made", () -> a.handled.size() == 4);
+            Await.until(
+                    "both are counted", () -> a.counted().get(0) + a.counted().get(1) >= 2);
+        });
+        assertThat(a.counted().get(0) + a.counted().get(1)).isEqualTo(2);
+    }
+
+    static Map<String, Integer> overdue(ApplicationContext context) {
+        return context.getBean(Consumers.class).health().overdue();
     }
 
     /** Returns the block of the guide that begins with these words. */

@@ -62,6 +62,7 @@ final class Deployment implements AutoCloseable {
                         "--spring.application.name=payments",
                         "--spring.autoconfigure.exclude=" + others,
                         "--spring.datasource.url=" + database.url(),
+                        "--spring.cloud.stream.function.autodetect=false",
                         "--handover.store=database",
                         "--handover.transport.host=127.0.0.1",
                         "--handover.failure-timeout=10s",
@@ -85,6 +86,10 @@ final class Deployment implements AutoCloseable {
                 .filter(line -> line.startsWith("HANDLED "))
                 .map(line -> line.substring("HANDLED ".length()))
                 .toList();
+    }
+
+    static List<String> handledBy(List<Child> workers) {
+        return workers.stream().flatMap(worker -> handledBy(worker).stream()).toList();
     }
 
     /** Waits until twenty further messages and all before them are handled, and returns the twenty. */

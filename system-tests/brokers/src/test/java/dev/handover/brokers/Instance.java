@@ -1,6 +1,7 @@
 package dev.handover.brokers;
 
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.mockingDetails;
 import static org.mockito.Mockito.when;
 
 import dev.handover.Await;
@@ -11,10 +12,12 @@ import dev.handover.spring.HandoverMethodsAutoConfiguration;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import dev.handover.takeover.bluegreen.TrafficMonitor;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.springframework.boot.activemq.autoconfigure.ActiveMQAutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -68,6 +71,18 @@ final class Instance implements LeadershipSource {
             Await.open("the message may finish", mayFinish);
         }
         handled.add(message);
+    }
+
+    /** Returns how many messages were reported to the switch as succeeded and as failed. */
+    List<Long> counted() {
+        Map<Object, Long> byFailure = mockingDetails(traffic).getInvocations().stream()
+                .filter(call -> call.getMethod().getName().equals("record"))
+                .collect(Collectors.groupingBy(call -> call.getArgument(2), Collectors.counting()));
+        return List.of(byFailure.getOrDefault(false, 0L), byFailure.getOrDefault(true, 0L));
+    }
+
+    void awaitCounted(long succeeded, long failed) {
+        Await.value("the messages are counted", this::counted, List.of(succeeded, failed)::equals);
     }
 
     void awaitHandled(String... messages) {

@@ -6,6 +6,7 @@ import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 
 import dev.handover.Await;
+import dev.handover.FreePort;
 import dev.handover.GroupId;
 import dev.handover.NotLeaderException;
 import dev.handover.Tier;
@@ -42,6 +43,7 @@ import org.springframework.jms.config.JmsListenerContainerFactory;
 import org.springframework.jms.config.JmsListenerEndpointRegistry;
 import org.springframework.jms.config.SimpleJmsListenerContainerFactory;
 import org.springframework.jms.config.SimpleJmsListenerEndpoint;
+import org.springframework.jms.core.JmsTemplate;
 import org.springframework.jms.listener.DefaultMessageListenerContainer;
 import org.springframework.jms.listener.SimpleMessageListenerContainer;
 
@@ -240,5 +242,31 @@ class JmsTest extends BrokerContract {
                 .withBean(Delegating.class)
                 .withPropertyValues("handover.blue-green.exempt-listeners=" + exempt)
                 .run(context -> a.awaitHandled(outcome));
+    }
+
+    @Test
+    void shouldCreateTheDurableSubscriptionOfAHeldListener() {
+        a.coloured(broker, queue)
+                .withBean(Prices.class)
+                .withPropertyValues(
+                        "spring.jms.pub-sub-domain=true",
+                        "spring.jms.subscription-durable=true",
+                        "spring.jms.client-id=" + queue)
+                .run(context -> {
+                    a.awaitLooks(2);
+                    context.getBean(JmsTemplate.class).convertAndSend(queue, "held");
+                    a.setLive(true);
+                    a.awaitHandled("held");
+                });
+    }
+
+    @Test
+    void shouldReportAListenerThatCannotConnect() {
+        a.isLive = true;
+        a.coloured(broker, queue)
+                .withBean(Prices.class)
+                .withPropertyValues("spring.activemq.broker-url=tcp://127.0.0.1:" + FreePort.next())
+                .run(context -> Await.until("it is overdue", () -> overdue(context)
+                        .containsKey("listener Prices.changed cannot connect to its destination")));
     }
 }

@@ -7,14 +7,18 @@ import static org.mockito.Mockito.timeout;
 import static org.mockito.Mockito.verify;
 
 import dev.handover.Await;
+import dev.handover.FreePort;
 import dev.handover.Tier;
 import dev.handover.spring.LeaderOnly;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
@@ -133,5 +137,102 @@ class KafkaTest extends BrokerContract {
                     a.awaitHandled("attempt 0", "attempt 1");
                     verify(a.traffic).record(eq("listener Retried.on"), anyLong(), eq(true));
                 });
+        assertThat(a.counted()).containsExactly(0L, 1L);
+    }
+
+    private KafkaServer kafka() {
+        return (KafkaServer) broker;
+    }
+
+    record Fresh(Instance instance) {
+        @KafkaListener(topics = "${topic}", groupId = "${queue}", properties = "auto.offset.reset=latest")
+        public void on(String message) {
+            instance.handle(message);
+        }
+    }
+
+    private ApplicationContextRunner fresh(Instance instance, String topic) {
+        return instance.coloured(broker, queue).withBean(Fresh.class).withPropertyValues("topic=" + topic);
+    }
+
+    @Test
+    void shouldKeepTheMessagesOfANewGroupAlsoForAnotherInstance() {
+        send("before");
+        fresh(a, queue).run(context -> Await.until("it has a start", () -> kafka().committed(queue, queue) == 1));
+        send("held");
+        fresh(b, queue).run(context -> {
+            b.awaitLooks(2);
+            assertThat(kafka().committed(queue, queue)).isEqualTo(1);
+            b.setLive(true);
+            b.awaitHandled("held");
+        });
+        assertThat(b.handled).containsExactly("held");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldKeepTheMessagesOfANewTopicInAGroupThatIsInUse(boolean exists) {
+        String topic = queue + "-new";
+        if (exists) {
+            broker.create(topic);
+            broker.send(topic, "before");
+        }
+        send("1");
+        b.plain(broker, queue).withBean(Prices.class).run(live -> {
+            b.awaitHandled("1");
+            fresh(a, topic)
+                    .withPropertyValues("spring.kafka.consumer.properties.allow.auto.create.topics=false")
+                    .run(context -> {
+                        a.awaitLooks(2);
+                        if (!exists) {
+                            broker.create(topic);
+                        }
+                        broker.send(topic, "held");
+                        a.setLive(true);
+                        a.awaitHandled("held");
+                    });
+        });
+        assertThat(a.handled).containsExactly("held");
+    }
+
+    @Test
+    void shouldNotJoinTheGroupWhileHeldHoweverOftenItIsStarted() {
+        a.coloured(broker, queue).withBean(Prices.class).run(context -> {
+            for (int start = 0; start < 10; start++) {
+                container(context).start();
+                Await.until("the start is undone", () -> !container(context).isRunning());
+            }
+            assertThat(Await.get(kafka().admin.listGroups().all()))
+                    .noneMatch(group -> group.groupId().equals(queue));
+            send("1");
+            a.setLive(true);
+            a.awaitHandled("1");
+        });
+    }
+
+    @Test
+    void shouldReportAListenerThatCannotReachItsBroker() {
+        a.isLive = true;
+        a.coloured(broker, queue)
+                .withBean(Prices.class)
+                .withPropertyValues("spring.kafka.consumer.bootstrap-servers=127.0.0.1:" + FreePort.next())
+                .run(context -> Await.until("it is overdue", () -> overdue(context)
+                        .containsKey("listener Prices.changed has not joined its consumer group")));
+    }
+
+    @Test
+    void shouldNotReportAMemberWithoutAPartition() {
+        send("1");
+        a.isLive = true;
+        b.isLive = true;
+        a.coloured(broker, queue).withBean(Prices.class).run(first -> b.coloured(broker, queue)
+                .withBean(Prices.class)
+                .withPropertyValues("spring.kafka.listener.poll-timeout=200ms")
+                .run(second -> {
+                    b.awaitLooks(2);
+                    Await.until(
+                            "both have joined",
+                            () -> overdue(first).isEmpty() && overdue(second).isEmpty());
+                }));
     }
 }

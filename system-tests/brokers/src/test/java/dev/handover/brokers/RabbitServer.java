@@ -20,7 +20,7 @@ final class RabbitServer implements TestBroker {
 
     private final int port = FreePort.next();
     private final CachingConnectionFactory connections = new CachingConnectionFactory("127.0.0.1", port);
-    private final RabbitTemplate template = new RabbitTemplate(connections);
+    final RabbitTemplate template = new RabbitTemplate(connections);
     private final Child mapper;
     private final Child server;
 

@@ -10,6 +10,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.amqp.rabbit.annotation.Exchange;
+import org.springframework.amqp.rabbit.annotation.Queue;
+import org.springframework.amqp.rabbit.annotation.QueueBinding;
 import org.springframework.amqp.rabbit.annotation.RabbitHandler;
 import org.springframework.amqp.rabbit.annotation.RabbitListener;
 import org.springframework.amqp.rabbit.connection.ConnectionFactory;
@@ -107,6 +110,47 @@ class RabbitTest extends BrokerContract {
                     send("4");
                     a.awaitHandled("slow", "2", "3", "4");
                     a.setLive(false); // an idle container stops, too
+                });
+    }
+
+    record Subscriber(Instance instance) {
+        @RabbitListener(
+                bindings =
+                        @QueueBinding(
+                                value = @Queue("${queue}-new"),
+                                exchange = @Exchange("amq.direct"),
+                                key = "${queue}"))
+        public void on(String message) {
+            instance.handle(message);
+        }
+    }
+
+    @Test
+    void shouldDeclareTheQueueOfAHeldListener() {
+        a.coloured(broker, queue).withBean(Subscriber.class).run(context -> {
+            a.awaitLooks(2);
+            ((RabbitServer) broker).template.convertAndSend("amq.direct", queue, "held");
+            a.setLive(true);
+            a.awaitHandled("held");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"simple", "direct"})
+    void shouldReportAListenerUntilItsQueueExists(String type) {
+        String missing = queue + "-missing";
+        a.isLive = true;
+        a.coloured(broker, missing)
+                .withBean(Prices.class)
+                .withPropertyValues(
+                        "spring.rabbitmq.listener.type=" + type,
+                        "spring.rabbitmq.listener." + type + ".missing-queues-fatal=false")
+                .run(context -> {
+                    Await.until("it is overdue", () -> !overdue(context).isEmpty());
+                    broker.create(missing);
+                    broker.send(missing, "1");
+                    a.awaitHandled("1");
+                    Await.until("it consumes", () -> overdue(context).isEmpty());
                 });
     }
 }

@@ -65,7 +65,11 @@ class Worker {
         System.out.println("STARTED");
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
-            fails = line.equals("switch and fail");
+            if (!line.equals("switch")) {
+                fails = line.equals("fail");
+                System.out.println("DONE");
+                continue;
+            }
             SwitchResult result = service.switchTo(service.plan(colour).withTimeout(SwitchStep.BAKE, Await.LIMIT))
                     .get();
             System.out.println("SWITCHED " + result.outcome() + " to " + result.live() + ": " + result.reason());
