@@ -155,6 +155,7 @@ class KafkaSideBySideTest {
             assertThat(context).hasNotFailed();
             Await.until("all are committed", () -> broker.committed(queue, queue) == MESSAGES.size());
             if (kind.listener() == RetryTopics.class) {
+                Await.until("all attempts are made", () -> instance.handled.size() == 7);
                 Await.until(
                         "the dead letter is handled",
                         () -> broker.committed(queue + "-dlt", queue + "-dlt") == 1
@@ -164,6 +165,9 @@ class KafkaSideBySideTest {
                 instance.awaitCounted(MESSAGES.size() - kind.failed(), kind.failed());
             }
         });
+        if (kind.listener() == RetryTopics.class) {
+            instance.handled.sort(null); // each topic has a thread of its own
+        }
         Map<String, Long> counts = new TreeMap<>();
         timers.stream()
                 .filter(timer -> timer.count() > 0 && !timer.getId().toString().contains("BackoffException"))
