@@ -1,10 +1,13 @@
 package dev.handover;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.ArchConfiguration;
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -79,8 +82,10 @@ public final class HouseRules {
                 classes,
                 "dev.handover.election..",
                 "dev.handover.spring.internal.zookeeper",
-                "org.apache..",
+                resideInAPackage("org.apache..").and(resideOutsideOfPackage("org.apache.kafka..")),
                 "dev.handover.examples.orders");
+        String consumers = "dev.handover.spring.internal.consumers";
+        onlyIn(classes, consumers, consumers, "org.apache.kafka..");
         onlyIn(classes, "dev.handover.guard..", "dev.handover.spring.internal.guards", "io.github.resilience4j..");
         onlyIn(classes, "dev.handover.metrics..", "dev.handover.spring..", "io.micrometer..", "dev.handover.guard..");
         onlyIn(classes, "dev.handover.archive.s3..", "dev.handover.archive.s3..", "software.amazon..");
@@ -205,12 +210,16 @@ public final class HouseRules {
     }
 
     private static void onlyIn(JavaClasses classes, String first, String second, String library, String third) {
+        onlyIn(classes, first, second, resideInAPackage(library), third);
+    }
+
+    private static void onlyIn(
+            JavaClasses classes, String first, String second, DescribedPredicate<JavaClass> library, String third) {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(first, second, third, "dev.handover.jmh..") // which measures against others
                 .should()
-                .dependOnClassesThat()
-                .resideInAPackage(library)
+                .dependOnClassesThat(library)
                 .allowEmptyShould(true)
                 .check(classes);
     }
