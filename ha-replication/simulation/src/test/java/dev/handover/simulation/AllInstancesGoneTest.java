@@ -20,6 +20,7 @@ import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.internal.recover.RestoreRequest;
 import dev.handover.replication.internal.recover.TableRestore;
 import dev.handover.shared.SharedCleanup;
+import dev.handover.shared.SharedState;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import dev.handover.testkit.internal.database.SimulatedDatabase;
 import java.io.IOException;
@@ -101,7 +102,7 @@ class AllInstancesGoneTest {
 
     @Test
     void shouldDeleteAReplacedStateAfterThirtyDaysAndAnAbandonedRehearsalAfterOne() throws IOException {
-        startBlue();
+        startWithData();
         fleet.stop("blue", false);
         DataSource source = fleet.database.dataSource(fleet.simulator.world());
         try (DatabaseStore store = new DatabaseStore(source, "shop");
@@ -123,10 +124,15 @@ class AllInstancesGoneTest {
 
     private List<String> rowsAfter(Duration pause) {
         fleet.simulator.sleep(pause);
-        startBlue();
+        startWithData();
         fleet.simulator.sleep(Duration.ofMinutes(2));
         fleet.stop("blue", false);
         return List.copyOf(fleet.database.rowNames(ArchiveTable.NAME, "shop"));
+    }
+
+    /** Elections alone are not archived. */
+    private void startWithData() {
+        SharedState.join(startBlue().node).map("prices").put("tea", "4.50");
     }
 
     private ColouredFleet.Pod startBlue() {
