@@ -25,15 +25,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 class LossesTest {
     enum Row {
         SOME_KILLED("one or two of three in-sync instances die, even the leader | nothing", KilledMembers::new),
-        ALL_STOPPED("all instances stop in order | nothing", Scaling::new),
+        ALL_STOPPED("all instances shut down gracefully | nothing", Scaling::new),
         LAST_KILLED("the last of several | nothing", LoneInstance::new),
-        ALL_KILLED("within the same moment | the last second or two", KilledMembers::new),
+        ALL_KILLED("within the same moment | about 2 s of writes", KilledMembers::new),
         ARCHIVE_AWAY("archive table is away | up to 30 s", StuckArchive::new),
         CUT_OFF("and new ones have it | up to 30 s", CutOffInstances::new),
         DISK_LOST("even with its disk | nothing", BadDisk::new),
         DISKS_KEPT("keep their disks | nothing", FullRestart::new),
         DISKS_OF_MOST_LOST("with their disks | perhaps the last writes", LostVoters::new),
-        DISKS_OF_ALL_LOST("(archive.md) | the last second or two", ArchiveRestore::new),
+        DISKS_OF_ALL_LOST("(archive.md) | about 2 s of writes", ArchiveRestore::new),
         DISKS_OF_SITE_LOST("takes over | what was not copied yet", SiteTakeOver::new);
 
         private final String text;

@@ -53,7 +53,7 @@ class LargeStateIT extends ApplicationsOnPostgres {
         drawn = loadWithPartner();
         running.forEach(Child::terminate);
         running.forEach(Child::awaitExit);
-        checkNext("all stop in order", drawn, 0);
+        checkNext("all shut down gracefully", drawn, 0);
 
         drawn = loadWithPartner();
         killAtOnce(running);
