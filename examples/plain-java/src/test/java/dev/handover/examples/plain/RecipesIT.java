@@ -132,6 +132,7 @@ class RecipesIT {
         List<ProcessHandle> processes = run.handle().descendants().toList();
         run.terminate();
         Await.until("all processes end", LONG, () -> processes.stream().noneMatch(ProcessHandle::isAlive));
+        assertThat(run.output()).doesNotContain("Killed");
     }
 
     @Test
