@@ -28,7 +28,9 @@ class DisposableSettingsTest {
     @Test
     void shouldRefuseItsSettingsForANodeWithAnId() {
         NodeId a = NodeId.of("a");
-        assertRefused("storeLease is set", HaNode.builder(a).storeLease(Duration.ofMinutes(1))::validate);
+        HaNode.Builder leased = HaNode.builder(a).storeLease(Duration.ofMinutes(1));
+        leased.validate(); // elections have a store lease there, too
+        assertRefused("storeLease is set with otherSite", leased.otherSite("b=host:1")::validate);
         assertRefused("temporaryDirectory is set", HaNode.builder(a).temporaryDirectory(Path.of("t"))::validate);
     }
 
