@@ -17,27 +17,20 @@ record SwitchRequests(ConfigurationStore store, String service) {
     private static final Duration POLL = Duration.ofMillis(100);
     /** How often to wait for another operator's request. Afterwards, it counts as abandoned. */
     private static final int TURNS = 50;
+    /** How often another operator may be faster. */
+    private static final int ATTEMPTS = 10;
 
     /** Returns the answer. It is the request itself if no instance has taken it, and nothing was changed. */
     SwitchRequest ask(State kind, String text) throws IOException, RefusedException {
         Environment environment = Environment.ofHolder(store);
         SwitchRequest request = new SwitchRequest(environment.randomUuid(), kind, text);
-        Optional<VersionedRecord> stored = read();
-        for (int turn = 0;
-                turn < TURNS && stored.filter(SwitchRequests::isUnderWay).isPresent();
-                turn++) {
-            SwitchWait.pause(environment, POLL);
-            stored = read();
-            if (stored.filter(SwitchRequests::isUnderWay).isEmpty()) {
-                SwitchWait.pause(environment, POLL.multipliedBy(3)); // the other operator reads the answer
+        for (int attempt = 1; !store(environment, request.encode(kind, text)); attempt++) {
+            if (attempt == ATTEMPTS) {
+                throw new RefusedException("another request to service " + service + " is under way; try again");
             }
         }
-        if (write(stored.map(VersionedRecord::version).orElse(RecordStore.NOT_EXISTING), request.encode(kind, text))
-                instanceof RecordOutcome.Conflict) {
-            throw new RefusedException("another request to service " + service + " is under way; try again");
-        }
         long deadline = environment.nanoTime() + TIMEOUT.toNanos();
-        for (stored = read(); stored.isPresent(); stored = read()) {
+        for (Optional<VersionedRecord> stored = read(); stored.isPresent(); stored = read()) {
             SwitchRequest seen = SwitchRequest.decode(stored.get().content());
             if (!seen.id().equals(request.id())) {
                 break;
@@ -58,6 +51,22 @@ record SwitchRequests(ConfigurationStore store, String service) {
                 request.id(),
                 State.FAILED,
                 "the request may have been carried out; check with 'switch --service " + service + "'");
+    }
+
+    /** Stores the request after the one that is under way. Returns false if another one was stored first. */
+    private boolean store(Environment environment, byte[] request) throws IOException {
+        Optional<VersionedRecord> stored = read();
+        for (int turn = 0;
+                turn < TURNS && stored.filter(SwitchRequests::isUnderWay).isPresent();
+                turn++) {
+            SwitchWait.pause(environment, POLL);
+            stored = read();
+            if (stored.filter(SwitchRequests::isUnderWay).isEmpty()) {
+                SwitchWait.pause(environment, POLL.multipliedBy(3)); // the other operator reads the answer
+            }
+        }
+        int version = stored.map(VersionedRecord::version).orElse(RecordStore.NOT_EXISTING);
+        return !(write(version, request) instanceof RecordOutcome.Conflict);
     }
 
     private static boolean isUnderWay(VersionedRecord stored) {
