@@ -57,7 +57,8 @@ class SpringPageTest {
             for (MatchResult block :
                     PROPERTIES.matcher(ProjectFiles.page(page)).results().toList()) {
                 Properties values = new Properties();
-                values.load(new StringReader(block.group(1).replace("${POD_NAME}", "orders-0")));
+                String text = block.group(1).replace("${POD_NAME}", "orders-0");
+                values.load(new StringReader(text.replace("${ADA_HASH}", "$2a$10$" + "a".repeat(53))));
                 Binder binder = new Binder(new MapConfigurationPropertySource(values));
 
                 assertThatCode(() -> binder.bindOrCreate("handover", HandoverProperties.class))
