@@ -65,11 +65,18 @@ class StorePropertyTest {
         zookeeper | handover.write-through=true      | handover.write-through: applies only to disposable instances
         zookeeper | handover.write-through-groups=a  | handover.write-through-groups: applies only to disposable
         zookeeper | handover.archive.beside-table=on | handover.archive.beside-table: applies only to disposable
-        voters    | handover.temporary-directory=tmp | handover.temporary-directory: applies only to disposable
         """)
     void shouldRefuseWhatContradictsAnotherStore(String store, String property, String problem) {
         runner.withPropertyValues("handover.store=" + store, property)
                 .run(context -> assertThat(context).getFailure().hasMessageContaining(problem));
+    }
+
+    @Test
+    void shouldRefuseATemporaryDirectoryForANodeWithAName() {
+        runner.withPropertyValues("handover.store=zookeeper", "handover.node-id=a", "handover.temporary-directory=tmp")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContaining("handover.temporary-directory: applies only to disposable"));
     }
 
     @Test

@@ -72,11 +72,14 @@ class WrappersTest {
         return forgotten;
     }
 
-    /** Loads only classes with an interface of Handover, because the libraries of some adapters are not here. */
+    /** Loads only classes that may be wrappers, because the libraries of some adapters are not here. */
     private static List<Class<?>> classes() {
         return ArchitectureTest.CLASSES.stream()
                 .filter(type -> type.getRawInterfaces().stream()
-                        .anyMatch(implemented -> implemented.getName().startsWith(HANDOVER)))
+                        .filter(implemented -> implemented.getName().startsWith(HANDOVER))
+                        .anyMatch(implemented -> type.isEquivalentTo(ManagedLog.class)
+                                || type.getFields().stream()
+                                        .anyMatch(field -> field.getRawType().isAssignableTo(implemented.getName()))))
                 .<Class<?>>map(JavaClass::reflect)
                 .toList();
     }
