@@ -3,9 +3,12 @@ package dev.handover.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.ReplicaId;
 import dev.handover.Tier;
+import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.MemberAttributes;
 import dev.handover.election.LeaderElection;
 import dev.handover.leadership.Leadership;
@@ -17,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -183,32 +187,28 @@ class NamedElectionTest {
 
     @Test
     @Tag(Tier.SYSTEM)
-    void shouldBeReadyButNotHealthyAfterTheLastInstanceWithDataWasReplaced() {
-        billing(memory.runner("old"))
-                .withBean(StateMachinesTest.OrderBook.class)
-                .withPropertyValues("handover.join=start")
-                .run(context -> Memory.inSync(
-                        context.getBean(HaNode.class).log(GroupId.of("orders")).orElseThrow()));
-        billing(memory.runner("new"))
-                .withBean(StateMachinesTest.OrderBook.class)
-                .withPropertyValues("handover.join=start")
-                .run(context -> {
-                    AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
-                    HealthIndicator health =
-                            (HealthIndicator) Boot4Health.composite(new GroupsHealth(context.getBean(HaNode.class)))
-                                    .getContributor("orders");
-                    Await.until(
-                            "it is not healthy",
-                            () -> health.health().getStatus().equals(Status.OUT_OF_SERVICE));
-                    assertThat(health.health().getDetails().get("leaderless"))
-                            .asString()
-                            .contains("start node old");
-                    ApplicationAvailability availability = context.getBean(ApplicationAvailability.class);
-                    Await.until( // health reads the status, while readiness follows an event about it
-                            "it is ready, so that an ordered start gets to the instance that is awaited",
-                            Duration.ofSeconds(10), // after a minute, it would be ready anyway
-                            () -> availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC);
-                    assertThat(health.health().getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
-                });
+    void shouldBeReadyButNotHealthyAfterTheLastInstanceOfAnEarlierReleaseWasReplaced() throws Exception {
+        ReplicaId old = new ReplicaId(NodeId.of("old"), UUID.randomUUID());
+        Configuration withoutLease =
+                new Configuration(UUID.randomUUID(), 1, old, List.of(old), 1, 1, UUID.randomUUID(), "created");
+        try (ConfigurationStore store = memory.store.connect()) {
+            Await.get(store.compareAndSet(GroupId.of("billing"), ConfigurationStore.NOT_EXISTING, withoutLease));
+        }
+        billing(memory.runner("new")).run(context -> {
+            AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+            HealthIndicator health =
+                    (HealthIndicator) Boot4Health.composite(new GroupsHealth(context.getBean(HaNode.class)))
+                            .getContributor("billing");
+            Await.until("it is not healthy", () -> health.health().getStatus().equals(Status.OUT_OF_SERVICE));
+            assertThat(health.health().getDetails().get("leaderless"))
+                    .asString()
+                    .contains("old", "ha-admin group forget billing");
+            ApplicationAvailability availability = context.getBean(ApplicationAvailability.class);
+            Await.until( // health reads the status, while readiness follows an event about it
+                    "it is ready, so that an ordered start gets to the instance that is awaited",
+                    Duration.ofSeconds(10), // after a minute, it would be ready anyway
+                    () -> availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC);
+            assertThat(health.health().getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
+        });
     }
 }
