@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An election never waits for a disk or for a node that is gone, and never has two leaders (E1 to E4). */
 @Tag(Tier.SLOW)
@@ -119,6 +120,48 @@ class ElectionsTest {
         fleet.pass(15);
 
         assertThat(leader.working).isSameAs(run);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 40})
+    void shouldRemoveAMemberOnlyAfterAFifthOfItsPledge(int delayMillis) {
+        begin(Kind.OTHER_STORE);
+        fleet.network.delay("pod-0", "pod-1", Duration.ofMillis(delayMillis));
+        List<Instance> pair = fleet.start(2);
+        Instance leader = pair.get(0);
+        fleet.pass(2);
+        Leadership.Leading run = leader.working;
+        long epoch = leader.status().epoch();
+
+        pair.get(1).pause();
+        fleet.pass(Duration.ofMillis(1500));
+        assertThat(leader.status().epoch()).isEqualTo(epoch);
+
+        fleet.pass(Duration.ofMillis(1500));
+        assertThat(leader.status().configuration().inSync()).hasSize(1);
+        fleet.pass(15);
+        assertThat(leader.working).isSameAs(run);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldNotTransferToASilentMemberThatStillRests(int silent) {
+        begin(Kind.OTHER_STORE);
+        List<Instance> three = fleet.start(3);
+        fleet.pass(2);
+        long epoch = three.get(0).status().epoch();
+        Instance heard = three.get(3 - silent);
+        three.get(silent).pause();
+        fleet.pass(1);
+
+        three.get(0).begin(three.get(0).node::close);
+
+        fleet.await(
+                Duration.ofSeconds(1),
+                "a transfer",
+                () -> heard.status().configuration().epoch() > epoch);
+        assertThat(heard.status().configuration().leader().node()).isEqualTo(heard.node.id());
+        assertThat(fleet.leaderWithin(2)).isSameAs(heard);
     }
 
     @ParameterizedTest

@@ -48,6 +48,8 @@ final class FollowerProgress {
     boolean resting;
     /** R21: the replica was asked to rest, and nothing was sent to it since. */
     boolean restAsked;
+    /** R18: until then, the replica is no target of a transfer, because it rests on a node that is silent. */
+    long silentUntilNanos = Long.MIN_VALUE;
     /** R21: the last time at which there was something to do. */
     long busyNanos;
 
@@ -151,6 +153,7 @@ final class FollowerProgress {
             lacksRoom = answeredNanos < options.failureTimeoutNanos();
         }
         lastHeardNanos = now;
+        silentUntilNanos = Long.MIN_VALUE;
         refused = false;
         goodbye = false; // the goodbye came late, from an earlier process of the node
     }

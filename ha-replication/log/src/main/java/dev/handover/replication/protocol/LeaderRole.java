@@ -490,7 +490,7 @@ final class LeaderRole {
 
     void disconnected(NodeId node) {
         tenure.disconnected(node); // R32: a pledge may end with its connection
-        wake(node, state.now);
+        unvouched(node, state.now);
         followers
                 .values()
                 .removeIf(f -> f.id.node().equals(node) && !quorum.members().contains(f.id));
@@ -617,11 +617,11 @@ final class LeaderRole {
         }
     }
 
-    /** Ends the rest of the followers on that node. */
-    void wake(NodeId node, long heardNanos) {
+    /** Ends the rest of the followers on that node, unless their pledges cover its silence. */
+    void unvouched(NodeId node, long heardNanos) {
         for (FollowerProgress follower : followers.values()) {
             if (follower.id.node().equals(node)) {
-                follower.wake(heardNanos, state.now);
+                quiescence.unvouched(follower, heardNanos);
             }
         }
     }

@@ -115,10 +115,12 @@ final class PeerEvents {
     void unvouched(NodeId peer, long heardNanos) {
         LeaderRole leading = roles.leading();
         if (leading != null) {
-            leading.wake(peer, heardNanos);
+            leading.unvouched(peer, heardNanos);
         } else {
             ReplicaId leader = following.restsUnder();
-            if (leader != null && peer.equals(leader.node())) {
+            if (leader != null
+                    && peer.equals(leader.node())
+                    && !quiescence.outlasts(heardNanos, state.pledges.lengthGivenTo(peer))) {
                 following.wake(heardNanos);
             }
         }

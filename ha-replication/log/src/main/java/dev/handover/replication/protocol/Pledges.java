@@ -21,7 +21,7 @@ final class Pledges {
     /** The period of a request that ends the pledges to its sender. */
     private static final long RELEASE = 0;
 
-    private record Given(long epoch, long untilNanos) {}
+    private record Given(long epoch, long untilNanos, long lengthNanos) {}
 
     private final LongSupplier now;
     private final BiConsumer<NodeId, Message.OfCore> send;
@@ -100,13 +100,21 @@ final class Pledges {
         dropExpired();
         given.merge(
                 holder,
-                new Given(epoch, now.getAsLong() + lengthNanos),
-                (old, next) -> new Given(Math.max(old.epoch, epoch), Math.max(old.untilNanos, next.untilNanos)));
+                new Given(epoch, now.getAsLong() + lengthNanos, lengthNanos),
+                (old, next) ->
+                        new Given(Math.max(old.epoch, epoch), Math.max(old.untilNanos, next.untilNanos), lengthNanos));
     }
 
     /** The process of that node has ended, or it has lost the connection and no longer relies on the pledge. */
     void holderEnded(NodeId holder) {
         given.remove(holder);
+    }
+
+    /** Returns the length of the pledge that this node holds; 0 if it holds none. */
+    long lengthGivenTo(NodeId holder) {
+        dropExpired();
+        Given pledge = given.get(holder);
+        return pledge == null ? 0 : pledge.lengthNanos;
     }
 
     boolean isGivenTo(Predicate<NodeId> holder) {

@@ -23,6 +23,16 @@ final class Quiescence {
         this.agent = agent;
     }
 
+    /**
+     * R32: returns whether the rest outlasts the silence of a node, because a pledge covers it. Otherwise, one garbage
+     * collection would wake hundreds of elections, whose heartbeats would cause the next silence. A node that is heard,
+     * and does not vouch for the group, always ends the rest.
+     */
+    boolean outlasts(long heardNanos, long pledgeNanos) {
+        long silentNanos = state.now - heardNanos;
+        return silentNanos > state.options.heartbeatNanos() && silentNanos < pledgeNanos / 5;
+    }
+
     // ---- the leader
 
     /** Returns whether this replica has nothing in progress that depends on time. */
@@ -58,6 +68,15 @@ final class Quiescence {
             follower.resting = true;
         }
         follower.restAsked = false;
+    }
+
+    /** The follower's node has not vouched for it since that time. This is reported until the rest ends. */
+    void unvouched(FollowerProgress follower, long heardNanos) {
+        if (!outlasts(heardNanos, follower.pledgeNanos)) {
+            follower.wake(heardNanos, state.now);
+        } else if (state.now - heardNanos > state.options.patienceNanos()) {
+            follower.silentUntilNanos = state.now + state.options.failureTimeoutNanos() / 2;
+        }
     }
 
     /** Returns the nodes whose followers rest, in order. The same list object is returned as long as it is equal. */

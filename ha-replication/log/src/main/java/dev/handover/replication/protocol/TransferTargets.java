@@ -29,6 +29,7 @@ final class TransferTargets {
             if (follower != null
                     && shipping.canReach(follower)
                     && policy.isHeard(follower)
+                    && state.now >= follower.silentUntilNanos
                     && policy.whyGone(follower) == null
                     && !state.withoutStore.contains(member.node()) // R31: a leader needs the database
                     && !state.readiness.isStopping(member)) {

@@ -173,10 +173,8 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
                 !guarantees.hasState() && !options.timeouts().jobPatience().isZero();
         // R32: a read must not confirm a job without every member
         ReplicaSetup setup = new ReplicaSetup(
-                // No command follows in an election.
-                guarantees.isElection()
-                        ? 2 * own.heartbeatNanos()
-                        : options.timeouts().failure().toNanos(),
+                // No command follows in an election. Each heartbeat asks, so that a late answer still counts (R21).
+                guarantees.isElection() ? 0 : options.timeouts().failure().toNanos(),
                 true,
                 guarantees.durability(),
                 isPatient || guarantees.isElection()

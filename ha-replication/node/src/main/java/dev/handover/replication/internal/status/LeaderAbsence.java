@@ -50,6 +50,11 @@ final class LeaderAbsence {
         return explanation;
     }
 
+    /** Returns whether the last update has found no leader. On the event loop. */
+    boolean hasBegun() {
+        return absent;
+    }
+
     /** Returns whether this node and the last leader both stop in order, so that no further leader is to come. */
     boolean isExpected() {
         Configuration configuration = replica.standing().configuration();

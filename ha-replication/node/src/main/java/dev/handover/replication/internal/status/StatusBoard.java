@@ -246,9 +246,9 @@ public final class StatusBoard {
         replica.touch();
     }
 
-    /** Returns whether no caller waits, and no stall has to be watched for its end. */
+    /** Returns whether no caller waits, and no stall or absence of a leader has to be watched for its end. */
     public boolean isEmpty() {
-        return waiters.isEmpty() && stall.stalled() == null;
+        return waiters.isEmpty() && stall.stalled() == null && !absence.hasBegun();
     }
 
     /**
