@@ -24,6 +24,9 @@ import org.slf4j.Logger;
 final class JobListing {
     private static final Logger LOG = Loggers.of(JobListing.class);
     private static final Duration GATHERING = Duration.ofMillis(200);
+    /** Every instance reads the whole catalog after each write, so a long one gathers its new jobs for longer. */
+    private static final int JOBS_PER_GATHERING = 30;
+
     private static final Duration RETRY = Duration.ofSeconds(5);
     /** Outlasts the day for which the alert rules remember a group. */
     private static final Duration REMOVED_FOR = Duration.ofDays(2);
@@ -71,7 +74,7 @@ final class JobListing {
         if (!job.equals(own.put(job.id(), job))
                 || listed == null
                 || !job.equals(listed.job().in(job.version()))) {
-            plan(GATHERING);
+            plan(GATHERING.multipliedBy(1 + own.size() / JOBS_PER_GATHERING));
         }
     }
 

@@ -357,8 +357,10 @@ public final class DisposableExtension implements NodeExtension {
         void afterLease(@Nullable State now) {}
 
         void advanceLeaseAndRestart() {
-            lease.renewIfHalfUsed();
-            restart.advanceRestart();
+            if (!replica.driver().isResting() || !lease.isAmple()) { // otherwise, the polls are enough
+                lease.renewIfHalfUsed();
+                restart.advanceRestart();
+            }
             if (writer != null) {
                 writer.advance();
             }

@@ -55,6 +55,9 @@ final class StoreLeaseRenewal {
     private @Nullable Configuration known;
 
     private long knownNanos;
+    /** The configuration in which the last check has found a fresh, long lease. */
+    private @Nullable Configuration ample;
+
     private long extraReadNanos;
     private boolean frozen;
     private boolean holdsProposals;
@@ -174,6 +177,14 @@ final class StoreLeaseRenewal {
                 && !replica.shutdown().stopped().isDone();
     }
 
+    /** Returns whether this replica is a member with a long lease, of which less than half is used. */
+    synchronized boolean isAmple() {
+        return ample != null
+                && ample == replica.standing().configuration()
+                && !holdsProposals
+                && environment.nanoTime() - confirmedNanos < periodNanos / 2;
+    }
+
     /** Reads the register between two polls if the replica is a member whose lease is short, or half used up. */
     synchronized void renewIfHalfUsed() {
         noteKnown();
@@ -188,6 +199,7 @@ final class StoreLeaseRenewal {
         boolean isFresh = newest.lineage().equals(confirmed)
                 && now - confirmedNanos
                         < (isLone ? Math.min(LONE_READ_NANOS, loneLeaseNanos / 5 * 2) : periodNanos / 2);
+        ample = isFresh && !isLone ? newest : null;
         if ((!isFresh || rollback.isOpen()) && now - extraReadNanos >= EXTRA_READ_NANOS) {
             extraReadNanos = now;
             register.read();

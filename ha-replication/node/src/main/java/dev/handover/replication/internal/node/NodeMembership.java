@@ -57,7 +57,7 @@ public final class NodeMembership {
     private static final long FORGET_SECONDS = 30;
     private static final int MAX_ATTRIBUTES = 32;
 
-    private static final int MOST_STARTING = 32;
+    private static final int MOST_STARTING = 16;
     private static final int START_CHECKS = 40;
     private static final long START_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 

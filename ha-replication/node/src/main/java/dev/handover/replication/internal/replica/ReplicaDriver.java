@@ -89,7 +89,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
     /** Size of the appended commands whose commit the extensions have not been told, which only an effect does. */
     private long unreportedBytes;
 
-    private boolean ticked;
+    private volatile boolean ticked;
     private boolean toldOfRest;
     private long renewedPeriod;
 
@@ -178,6 +178,11 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
         return replica.endReason() == null && (board.standing().role() == Role.RECOVERING || willRest && !hasRested);
     }
 
+    /** Returns whether the group rests (R21). Any thread. */
+    public boolean isResting() {
+        return hasRested && !ticked;
+    }
+
     public boolean hasStarted() {
         return hasStarted;
     }
@@ -207,7 +212,11 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
             return;
         }
         if (message instanceof Message.OfCore forCore) {
-            if (message instanceof Message.Readiness readiness
+            if (isRestingJob()
+                    && (message instanceof Message.LeaseRequest || message instanceof Message.LeaseGranted)) {
+                stepAtRest(new Event.Received(envelope.from(), forCore));
+                return;
+            } else if (message instanceof Message.Readiness readiness
                     && readiness.state() == Message.ReadinessState.STOPPING) {
                 stops(from);
             } else if (message instanceof Message.Ack && !core.role().leads()) {
@@ -375,12 +384,46 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
     /** Passes the applied index to the core, and then the event. */
     @Override
     public void step(Event event) {
-        if (!shutdown.ended) {
+        if (isRestingJob() && event instanceof Event.StoreConfirmed read && read.periodNanos() > 0) {
+            stepAtRest(event);
+        } else if (isRestingJob() && event instanceof Event.Unvouched) {
+            stepAtRest(event);
+            if (!core.rests()) {
+                touch();
+            }
+        } else if (!shutdown.ended) {
             if (event instanceof Event.PrepareStop || event instanceof Event.Stop) {
                 stops(node.self());
             }
             take(event);
             touch();
+        }
+    }
+
+    private boolean isRestingJob() {
+        return hasPatience && isResting() && !touched && !hasLeases && !shutdown.ended;
+    }
+
+    /**
+     * Passes an event to the core without a tick and a flush, which would be most of the cost of idle jobs. The
+     * leader still gets both for its next request of pledges.
+     */
+    private void stepAtRest(Event event) {
+        try {
+            steps.passTimeAtRest();
+            steps.step(event);
+            if (!steps.onlySends()) {
+                touch();
+                return;
+            }
+            if (core.role().leads()) {
+                updateJob();
+            }
+            if (steps.hasEffects()) {
+                effects.execute(steps.takeEffects());
+            }
+        } catch (RuntimeException | Error e) {
+            shutdown.defect(e);
         }
     }
 

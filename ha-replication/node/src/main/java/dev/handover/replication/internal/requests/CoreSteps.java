@@ -134,6 +134,14 @@ public final class CoreSteps {
         }
     }
 
+    /** Passes the present time without a tick, which a resting replica does not need (R21). */
+    public void passTimeAtRest() {
+        node.loop().readClock();
+        noticePause();
+        toldNanos = node.loop().nowNanos();
+        step(new Event.Clock(toldNanos, timeMillis()));
+    }
+
     /** R25: reports a pause of the process before the core relies on what it knew before it. */
     private void noticePause() {
         int pauses = node.pauses().pauses(node.loop().nowNanos(), environment.currentTimeMillis());
@@ -165,6 +173,16 @@ public final class CoreSteps {
         if (hosted != null) {
             step(new Event.AnnounceCommit());
         }
+    }
+
+    /** Returns whether the core has requested nothing but messages. */
+    public boolean onlySends() {
+        for (Effect effect : effects) {
+            if (!(effect instanceof Effect.Send)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     public boolean hasEffects() {
