@@ -2,7 +2,6 @@ package dev.handover.netty;
 
 import dev.handover.harness.Program;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +10,9 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -21,6 +22,9 @@ public final class Certificates {
     public static final String PASSWORD = "secret";
     private final Path directory;
     private final Path file;
+    // Each read of the file or of a key derives a key from the password, which takes far longer than a handshake.
+    private KeyStore loaded;
+    private final Map<String, KeyManagerFactory> keys = new HashMap<>();
 
     public Certificates(Path directory) throws Exception {
         this.directory = directory;
@@ -42,7 +46,8 @@ public final class Certificates {
         return this;
     }
 
-    private void keytool(String alias, String... arguments) {
+    private synchronized void keytool(String alias, String... arguments) {
+        loaded = null;
         Program.of(
                         Path.of(System.getProperty("java.home"), "bin", "keytool")
                                 .toString(),
@@ -64,12 +69,11 @@ public final class Certificates {
                 .succeed();
     }
 
-    private KeyStore all() throws GeneralSecurityException, IOException {
-        KeyStore all = KeyStore.getInstance("PKCS12");
-        try (InputStream in = Files.newInputStream(file)) {
-            all.load(in, PASSWORD.toCharArray());
+    private synchronized KeyStore all() throws GeneralSecurityException, IOException {
+        if (loaded == null) {
+            loaded = KeyStore.getInstance(file.toFile(), PASSWORD.toCharArray());
         }
-        return all;
+        return loaded;
     }
 
     private static KeyStore empty() throws GeneralSecurityException, IOException {
@@ -78,7 +82,14 @@ public final class Certificates {
         return store;
     }
 
-    KeyManagerFactory key(String alias) throws GeneralSecurityException, IOException {
+    synchronized KeyManagerFactory key(String alias) throws GeneralSecurityException, IOException {
+        if (!keys.containsKey(alias)) {
+            keys.put(alias, readKey(alias));
+        }
+        return keys.get(alias);
+    }
+
+    private KeyManagerFactory readKey(String alias) throws GeneralSecurityException, IOException {
         KeyStore one = empty();
         KeyStore all = all();
         one.setKeyEntry(
