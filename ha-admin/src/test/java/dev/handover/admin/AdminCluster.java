@@ -271,9 +271,9 @@ final class AdminCluster implements AutoCloseable {
         }
     }
 
-    /** Waits until something of each group is archived, also of the one without commands. */
+    /** Waits until something of each group with state is archived. An election has no archive. */
     void awaitArchive() throws Exception {
-        for (GroupId group : nodes.values().iterator().next().groups()) {
+        for (GroupId group : groups) {
             Await.until(group + " is archived", () -> nodes.values().stream()
                     .flatMap(node -> node.archiveStatus(group).stream())
                     .anyMatch(status -> status.archivedIndex() > 0));
