@@ -37,7 +37,7 @@ class HeapRiskTest {
     void shouldFindItWithOtherCollectors() throws Exception {
         leak("-XX:+UseSerialGC", 1);
         leak("-XX:+UseParallelGC", 1);
-        leak("-XX:+UseZGC", 4); // it counts whole pages, so its reports vary by 4 MiB
+        leak("-XX:+UseZGC", 8); // it counts whole pages with their garbage, so its reports vary by 12 MiB
     }
 
     /** @param scale multiplies the heap of 128 MiB, and the leak */
