@@ -50,7 +50,7 @@ class LevelRecoveryTest {
     }
 
     private boolean archiveHasSnapshot() throws IOException {
-        try (Stream<Path> files = Files.walk(directory.resolve("archive"))) {
+        try (Stream<Path> files = Files.walk(directory.resolve("archive").resolve(GROUP.value()))) {
             return files.anyMatch(
                     file -> Files.isRegularFile(file) && file.toString().contains("snapshot"));
         }

@@ -8,7 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waits for the database. */
+/** Waits for the configuration store. */
 public final class Answers {
     private static final long TIMEOUT_SECONDS = 10;
 
@@ -18,10 +18,10 @@ public final class Answers {
         try {
             return environment.get(future, TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("the database did not answer: " + IoErrors.reason(e), e);
+            throw new IOException("the configuration store did not answer: " + IoErrors.reason(e), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("the wait for the database was interrupted", e);
+            throw new IOException("the wait for the configuration store was interrupted", e);
         }
     }
 }

@@ -13,25 +13,25 @@ import java.util.regex.Pattern;
 
 /**
  * A copy of a cluster's records. It has all of them, also the application's, except those that describe running
- * processes.
+ * processes or the store itself.
  *
  * <pre>
  * i64  time, i32 number of records
  * each: UTF name, i64 time of its last change, i32 length, content
  * </pre>
  *
- * @param at when it was made, by the database's clock
+ * @param at when it was made, by the database's clock, or else by the node's
  * @param records by their names; one is the {@code history}
  */
 public record ClusterBackup(ClusterHistory history, Instant at, SortedMap<String, Value> records) {
-    /** Positions of replicas, reports of nodes, and requests that wait for an answer. */
-    private static final Pattern OF_PROCESSES = Pattern.compile("(committed:|stopped:|clock-|profile-|recover:"
-            + "|blue-green-request:|blue-green:[^:]+:).*|commit-question");
+    /** Positions of replicas, reports of nodes, requests that wait for an answer, leases and credentials. */
+    private static final Pattern OF_PROCESSES = Pattern.compile("(committed:|stopped:|clock-|profile-|recover:|site:"
+            + "|blue-green-request:|blue-green:[^:]+:).*|commit-question|elections|secret|curator-namespace|recovered");
 
     /**
      * The value of a record.
      *
-     * @param writtenMillis when it was stored, by the database's clock
+     * @param writtenMillis when it was stored, by the database's clock. With other stores, when it was first read
      * @param content never modified
      */
     public record Value(long writtenMillis, byte[] content) {}

@@ -4,6 +4,10 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveStore;
+import dev.handover.archive.ArchiveVerification;
+import dev.handover.archive.ArchiveVerification.Finding;
+import dev.handover.archive.ArchiveVerification.Problem;
+import dev.handover.archive.ArchiveVerification.Report;
 import dev.handover.archive.DamagedObjectException;
 import dev.handover.archive.internal.database.ReplacedStates;
 import dev.handover.archive.internal.format.ArchiveHistory;
@@ -27,6 +31,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -39,10 +44,12 @@ import java.util.zip.CRC32C;
  * <pre>
  * _cluster/records/CLUSTER/snapshot/NUMBER.0.TIME.ID   a {@link ClusterBackup}, stored like a snapshot
  * _cluster/histories/CLUSTER.LINEAGE                   empty; says that this history is that cluster's
+ * _cluster/histories/CLUSTER.CLUSTER                   empty; the mark of a cluster without state
  * </pre>
  */
 public final class ClusterFolder {
     private static final GroupId RECORDS = GroupId.of("records");
+    private static final String FOLDER = "_cluster/";
     private static final String HISTORIES = "histories/";
     private static final String ID = "([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})";
     private static final Pattern MARK = Pattern.compile(HISTORIES + ID + "\\." + ID);
@@ -78,8 +85,20 @@ public final class ClusterFolder {
         return owners;
     }
 
-    /** Stores a backup, and deletes all earlier ones of its cluster but one. */
+    /** Returns whether any cluster has stored its records here. */
+    public boolean hasBackup() throws IOException {
+        return !ArchiveHistory.list(folder, RECORDS).isEmpty();
+    }
+
+    /** Stores a backup, and deletes all earlier ones of its cluster but one. The first is stored twice. */
     public void store(ClusterBackup backup, Environment environment, NodeId node) throws IOException {
+        if (storeNext(backup, environment, node) == 1) {
+            storeNext(backup, environment, node);
+        }
+    }
+
+    /** Returns the number of the stored backup. */
+    private long storeNext(ClusterBackup backup, Environment environment, NodeId node) throws IOException {
         UUID cluster = backup.history().id();
         List<Stored> earlier = newestFirst(ArchiveHistory.list(folder, RECORDS, cluster));
         byte[] content = backup.encode();
@@ -101,6 +120,7 @@ public final class ClusterFolder {
         for (Stored old : earlier.subList(Math.min(1, earlier.size()), earlier.size())) {
             folder.delete(old.name().toString());
         }
+        return number;
     }
 
     /**
@@ -109,7 +129,14 @@ public final class ClusterFolder {
      * @param times when each cluster has stored its last one
      * @param backups those that can be read, without the ones of clusters that another one continues
      */
-    public record Content(Map<UUID, Instant> times, List<ClusterBackup> backups) {}
+    public record Content(Map<UUID, Instant> times, List<ClusterBackup> backups) {
+        /** Returns whether the cluster's previous id has archived here, and has not continued elsewhere. */
+        public boolean endsBefore(ClusterHistory history) {
+            List<UUID> former = history.former();
+            Instant last = former.isEmpty() ? null : times.get(former.get(former.size() - 1));
+            return last != null && !last.isAfter(history.founded());
+        }
+    }
 
     /**
      * Reads the last backups, the newest first.
@@ -149,6 +176,36 @@ public final class ClusterFolder {
             }
         }
         return List.of();
+    }
+
+    /** Checks all backups. The report has neither objects nor problems if the whole folder is missing. */
+    public static Report verify(ArchiveStore archive, ArchiveKeys keys) throws IOException {
+        ClusterFolder cluster = new ClusterFolder(archive, keys);
+        Report read = ArchiveVerification.verify(cluster.folder, keys, RECORDS, progress -> {});
+        List<Problem> problems = new ArrayList<>();
+        for (Problem problem : read.problems()) {
+            if (problem.finding() == Finding.KEY) {
+                if (read.undecrypted() == read.objects()) { // backups of former ids keep their retired keys
+                    problems.add(problem);
+                }
+            } else if (problem.finding() != Finding.MISSING) { // there is no log between backups
+                problems.add(new Problem(problem.finding(), FOLDER + problem.name(), problem.detail()));
+            }
+        }
+        Set<UUID> ids = new TreeSet<>();
+        cluster.owners().values().forEach(ids::addAll);
+        for (UUID id : ids) { // a cluster has two backups before its first mark
+            List<Stored> left = newestFirst(ArchiveHistory.list(cluster.folder, RECORDS, id));
+            if (left.size() < 2) {
+                problems.add(new Problem(
+                        Finding.MISSING,
+                        FOLDER + RECORDS + "/" + id,
+                        left.isEmpty()
+                                ? "no copy of this cluster's records is left"
+                                : "one of the last two copies of the records is missing"));
+            }
+        }
+        return new Report(read.objects(), read.bytes(), read.undecrypted(), problems, read.missingKeys());
     }
 
     private static List<Stored> newestFirst(ArchiveHistory cluster) {

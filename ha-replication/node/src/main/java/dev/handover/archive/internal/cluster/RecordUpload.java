@@ -5,6 +5,7 @@ import dev.handover.NodeId;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.internal.cluster.ClusterBackup.Value;
+import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
@@ -14,11 +15,13 @@ import dev.handover.replication.database.internal.DatabaseIdentity;
 import dev.handover.replication.database.internal.DatabaseOrigin;
 import dev.handover.replication.database.internal.Row;
 import dev.handover.replication.database.internal.StoreTable;
+import dev.handover.replication.protocol.FeatureLevels;
 import dev.handover.replication.register.Register;
 import dev.handover.replication.register.internal.RegisterRecords;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,74 +40,131 @@ public final class RecordUpload {
     /** The same while a history is not archived yet. */
     private static final long PERIOD_SOON_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    private static final String SKIPPED = "skipped:";
+
     private record Known(long stamp, Value value) {}
 
-    private final DatabaseStore store;
+    private final ConfigurationStore store;
+    private final String clusterName;
+    private final boolean isDisposable;
     private final Environment environment;
     private final ArchiveKeys keys;
     private final NodeId node;
     private final Set<List<UUID>> marked = new HashSet<>();
     private SortedMap<String, Known> known = new TreeMap<>();
+    private Set<String> lastNames = Set.of();
     private boolean isStored;
     private boolean isIdentified;
     private long nextPeriodNanos;
+    private volatile CompletableFuture<?> awaited = CompletableFuture.completedFuture(true);
+    private volatile boolean isCancelled;
 
-    public RecordUpload(DatabaseStore store, ArchiveKeys keys, NodeId node) {
+    public RecordUpload(
+            Environment environment,
+            ConfigurationStore store,
+            String cluster,
+            ArchiveKeys keys,
+            NodeId node,
+            boolean isDisposable) {
         this.store = store;
         this.keys = keys;
         this.node = node;
-        environment = store.environment();
+        this.environment = environment;
+        this.isDisposable = isDisposable;
+        clusterName = store instanceof DatabaseStore database ? database.cluster() : cluster;
         nextPeriodNanos = environment.nanoTime();
     }
 
     /**
      * Stores a backup if a record has changed.
      *
-     * @param histories the present history of each group
+     * @param histories the present history of each group with state
      * @param isLast whether the node stops. It then stores one in any case
      */
     public void run(ArchiveStore archive, SortedMap<GroupId, UUID> histories, boolean isLast) throws IOException {
+        ClusterFolder folder = new ClusterFolder(archive, keys);
         if (!isIdentified || !known.containsKey(ClusterHistory.RECORD)) {
-            identify();
+            identify(folder, !histories.isEmpty() && (isDisposable || !isIdentified));
             isIdentified = true;
         }
-        ClusterBackup backup = read();
-        ClusterFolder folder = new ClusterFolder(archive, keys);
+        ClusterBackup backup = backup(store instanceof DatabaseStore database ? readChanged(database) : readAll());
         UUID cluster = backup.history().id();
         if (!isStored || isLast) {
             folder.store(backup, environment, node);
             isStored = true;
         }
-        for (UUID lineage : histories.values()) {
+        for (UUID lineage : histories.isEmpty() ? List.of(cluster) : histories.values()) {
             if (!marked.contains(List.of(cluster, lineage))) {
                 folder.mark(cluster, lineage);
                 marked.add(List.of(cluster, lineage));
             }
         }
-        if (!isLast && environment.nanoTime() - nextPeriodNanos >= 0) {
+        if (!isLast && isDisposable && !histories.isEmpty() && environment.nanoTime() - nextPeriodNanos >= 0) {
             nextPeriodNanos = environment.nanoTime() + PERIOD_SOON_NANOS;
             notePeriod(archive, folder.owners(), backup.history(), histories);
         }
     }
 
-    private void identify() throws IOException {
+    /** Ends the wait for the store, and all later ones. Any thread. */
+    public void cancel() {
+        isCancelled = true;
+        awaited.completeExceptionally(new IOException("the node is closed"));
+    }
+
+    /**
+     * Elections begin on a lost store, too. A new identity would then hide the backup from a recovery.
+     *
+     * @param isStoreIntact whether a group with state shows that the store was not lost
+     */
+    private void identify(ClusterFolder folder, boolean isStoreIntact) throws IOException {
         Optional<VersionedRecord> stored = answer(store.records().read(ClusterHistory.RECORD));
-        DatabaseIdentity here = answer(new DatabaseOrigin(store.registers()).identity());
+        DatabaseIdentity here = store instanceof DatabaseStore database
+                ? answer(new DatabaseOrigin(database.registers()).identity())
+                : DatabaseIdentity.UNKNOWN;
         ClusterHistory before =
                 stored.isEmpty() ? null : ClusterHistory.decode(stored.get().content());
         if (before != null && !before.database().differsFrom(here)) {
             return;
+        } else if (before == null && !isStoreIntact && folder.hasBackup()) {
+            throw new IOException("the archive has records that the configuration store does not know. If the store"
+                    + " was lost, stop all nodes and run 'ha-admin recover' with --archive. Otherwise give this cluster"
+                    + " its own directory or prefix");
         }
-        Instant now = Instant.ofEpochMilli(answer(store.records().clockMillis()));
+        Instant now = store instanceof DatabaseStore
+                ? Instant.ofEpochMilli(answer(store.records().clockMillis()))
+                : environment.now();
         ClusterHistory next = before == null
-                ? ClusterHistory.first(environment.randomUuid(), store.cluster(), now, here)
+                ? ClusterHistory.first(environment.randomUuid(), clusterName, now, here)
                 : before.continuedAs(environment.randomUuid(), now, here);
         replace(ClusterHistory.RECORD, stored, next.encode());
     }
 
-    /** A missing record is read, too: after a rollback of the database, that waits until it is written back. */
-    private ClusterBackup read() throws IOException {
-        StoreTable.Snapshot listed = answer(store.registers().list(RegisterRecords.PREFIX));
+    /** Reads the records of a store that cannot list their changes, and returns the time. */
+    private long readAll() throws IOException {
+        long now = environment.currentTimeMillis();
+        Set<String> names = new TreeSet<>(known.keySet());
+        answer(store.records().names()).stream().filter(ClusterBackup::includes).forEach(names::add);
+        SortedMap<String, Known> next = new TreeMap<>();
+        for (String name : names) {
+            VersionedRecord record = answer(store.records().read(name)).orElse(null);
+            Known before = known.get(name);
+            if (record != null && before != null && Arrays.equals(record.content(), before.value.content())) {
+                next.put(name, before);
+            } else if (record != null) {
+                next.put(name, new Known(record.version(), new Value(now, record.content())));
+                isStored = false;
+            }
+        }
+        known = next;
+        return now;
+    }
+
+    /**
+     * Reads the changed records, and returns the time. A missing record is read, too: after a rollback of the database,
+     * that waits until it is written back.
+     */
+    private long readChanged(DatabaseStore database) throws IOException {
+        StoreTable.Snapshot listed = answer(database.registers().list(RegisterRecords.PREFIX));
         Set<String> names = new TreeSet<>(known.keySet());
         listed.rows().values().stream()
                 .filter(row -> !row.deleted() && row.name().startsWith(RegisterRecords.PREFIX))
@@ -119,7 +179,7 @@ public final class RecordUpload {
             if (row != null && before != null && row.stamp() == before.stamp) {
                 next.put(name, before);
             } else {
-                reads.put(name, store.registers().read(RegisterRecords.PREFIX + name));
+                reads.put(name, database.registers().read(RegisterRecords.PREFIX + name));
             }
         }
         for (Map.Entry<String, CompletableFuture<Register>> read : reads.entrySet()) {
@@ -133,9 +193,32 @@ public final class RecordUpload {
         }
         isStored &= reads.isEmpty();
         known = next;
+        return listed.nowMillis();
+    }
+
+    private ClusterBackup backup(long millis) throws IOException {
         SortedMap<String, Value> records = new TreeMap<>();
-        next.forEach((name, record) -> records.put(name, record.value));
-        return ClusterBackup.of(Instant.ofEpochMilli(listed.nowMillis()), records);
+        for (Map.Entry<String, Known> record : known.entrySet()) {
+            if (isInEffect(record.getKey())) {
+                records.put(record.getKey(), record.getValue().value);
+            }
+        }
+        isStored &= records.keySet().equals(lastNames);
+        lastNames = records.keySet();
+        return ClusterBackup.of(Instant.ofEpochMilli(millis), records);
+    }
+
+    /**
+     * Skipped entries can be left from a group that has begun again. Only the restore of disposable groups notices
+     * that, because it reads their logs.
+     */
+    private boolean isInEffect(String name) throws IOException {
+        return isDisposable
+                || !name.startsWith(SKIPPED)
+                || answer(store.read(GroupId.of(name.substring(SKIPPED.length()))))
+                        .map(found -> FeatureLevels.hasSkippedEntries(
+                                found.configuration().featureLevel()))
+                        .orElse(true);
     }
 
     private void notePeriod(
@@ -163,11 +246,16 @@ public final class RecordUpload {
     private void replace(String name, Optional<VersionedRecord> stored, byte[] content) throws IOException {
         int version = stored.map(VersionedRecord::version).orElse(RecordStore.NOT_EXISTING);
         if (!(answer(store.records().compareAndSet(name, version, content)) instanceof RecordOutcome.Applied)) {
-            throw new IOException("the database has not confirmed the record " + name);
+            throw new IOException("the store has not confirmed the record " + name);
         }
     }
 
     private <T> T answer(CompletableFuture<T> future) throws IOException {
-        return Answers.await(environment, future);
+        CompletableFuture<T> own = future.copy();
+        awaited = own;
+        if (isCancelled) {
+            cancel();
+        }
+        return Answers.await(environment, own);
     }
 }

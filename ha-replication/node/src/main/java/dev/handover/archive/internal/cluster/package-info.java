@@ -1,5 +1,5 @@
 /**
- * Internal: what a cluster of disposable nodes backs up besides its groups (D10). No release promises this package.
+ * Internal: what a cluster backs up besides its groups (D10). No release promises this package.
  *
  * <ul>
  *   <li>{@code ClusterHistory} is the record with the cluster's identity, and a {@code RestoreEntry} for each restore

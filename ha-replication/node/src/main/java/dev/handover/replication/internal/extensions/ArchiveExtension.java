@@ -42,7 +42,7 @@ public final class ArchiveExtension implements NodeExtension {
     private final SharedResources resources;
     private final ArchiveSettings settings;
     private final Archiver archiver;
-    /** Null unless this is a disposable node's archive outside its database. */
+    /** Null for the table, and for disposable nodes without a database, which no command recovers. */
     private final @Nullable ClusterArchiver records;
 
     private final Map<GroupId, UploadProgress> progress = new ConcurrentHashMap<>();
@@ -55,10 +55,9 @@ public final class ArchiveExtension implements NodeExtension {
         resources = SharedResources.of(node.environment());
         resources.share(settings.store());
         archiver = new Archiver(node.self(), directory, settings, node.events()::publish);
-        records = node.options().isDisposable()
-                        && settings.equals(node.options().persistence().outside())
-                        && node.configurationStore() instanceof DatabaseStore database
-                ? new ClusterArchiver(node, database, archiver, settings.keys())
+        records = settings.equals(node.options().persistence().outside())
+                        && (!node.options().isDisposable() || node.configurationStore() instanceof DatabaseStore)
+                ? new ClusterArchiver(node, archiver, settings.keys())
                 : null;
     }
 
@@ -167,7 +166,7 @@ public final class ArchiveExtension implements NodeExtension {
         public void led(LogEntry barrier, long appliedIndex) {
             archiver.wake();
             if (records != null) {
-                records.look();
+                records.led();
             }
         }
 

@@ -12,7 +12,7 @@ import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.values.Standing;
-import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -22,12 +22,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Has the leader of the first group with state copy the cluster's records to the archive outside the database (D10).
- * Any thread.
+ * Copies the cluster's records to the outside archive while this node leads its first group (D10). Elections count only
+ * on a node that has no group with state. Any thread.
  */
 final class ClusterArchiver {
     private static final Logger LOG = Loggers.of(ClusterArchiver.class);
     private static final long EVERY_MILLIS = 2000;
+    /** Other stores than a database need one read for each record. */
+    private static final long EVERY_MILLIS_WITHOUT_DATABASE = 10_000;
+
     private static final long STOP_MILLIS = 1000;
     /** Shorter failures are reported by the store and by the archives of the groups. */
     private static final int QUIET_FAILURES = 15;
@@ -40,52 +43,79 @@ final class ClusterArchiver {
     // Guarded by this.
     private Registration timer = () -> {};
     private CompletableFuture<Boolean> running = CompletableFuture.completedFuture(true);
-    /** The histories at the last upload; empty if it has never been this node's turn. */
-    private SortedMap<GroupId, UUID> histories = Collections.emptySortedMap();
+    /** The histories at the last upload; null if it has never been this node's turn. */
+    private @Nullable SortedMap<GroupId, UUID> histories;
 
+    private boolean hasLed;
     private boolean isStopping;
     private int failures;
 
-    ClusterArchiver(NodeRuntime node, DatabaseStore store, Archiver archiver, ArchiveKeys keys) {
+    ClusterArchiver(NodeRuntime node, Archiver archiver, ArchiveKeys keys) {
         this.node = node;
         this.archiver = archiver;
         environment = node.environment();
-        upload = new RecordUpload(store, keys, node.self());
+        upload = new RecordUpload(
+                environment,
+                node.configurationStore(),
+                node.options().cluster(),
+                keys,
+                node.self(),
+                node.options().isDisposable());
     }
 
     synchronized void start() {
-        timer = environment.timers().every(EVERY_MILLIS, TimeUnit.MILLISECONDS, this::look);
+        long millis = node.configurationStore() instanceof DatabaseStore ? EVERY_MILLIS : EVERY_MILLIS_WITHOUT_DATABASE;
+        timer = environment.timers().every(millis, TimeUnit.MILLISECONDS, this::look);
+    }
+
+    /**
+     * Looks at once, because a history may have begun. With data directories, that happens only at a start, so a
+     * failover of many groups is not delayed.
+     */
+    synchronized void led() {
+        if (!hasLed || node.options().isDisposable()) {
+            hasLed = true;
+            look();
+        }
     }
 
     /** Uploads what has changed, if it is this node's turn. Does not block. */
-    synchronized void look() {
+    private synchronized void look() {
         if (isStopping) {
             return;
         }
         SortedMap<GroupId, UUID> present = historiesIfDue();
-        if (!present.isEmpty() && running.isDone()) {
+        if (present != null && running.isDone()) {
             histories = present;
             running = archiver.run(store -> upload.run(store, present, false)).handle(this::ended);
         }
     }
 
-    /** A group without a configuration may wait for a recovery, and the database then lacks the records, too. */
-    private SortedMap<GroupId, UUID> historiesIfDue() {
+    /**
+     * Returns the histories of the groups with state; null if it is not this node's turn. A group without a
+     * configuration may wait for a recovery, and the store then lacks the records, too.
+     */
+    private @Nullable SortedMap<GroupId, UUID> historiesIfDue() {
         SortedMap<GroupId, UUID> all = new TreeMap<>();
         SortedMap<GroupId, Boolean> leads = new TreeMap<>();
-        for (Replica replica : node.replicas()) {
+        List<Replica> replicas = List.copyOf(node.replicas());
+        boolean hasState =
+                replicas.stream().anyMatch(replica -> replica.guarantees().hasState());
+        for (Replica replica : replicas) {
             Standing standing = replica.standing();
             Configuration configuration = standing.configuration();
-            if (!replica.guarantees().hasState()) {
+            if (replica.guarantees().hasState() != hasState) {
                 continue;
             } else if (configuration == null) {
-                return Collections.emptySortedMap();
-            } else if (standing.fault() == null && standing.leader() != null) {
-                all.put(replica.group(), configuration.lineage());
+                return null;
+            } else if (standing.fault() == null && standing.leader() != null && !standing.followsOtherSite()) {
                 leads.put(replica.group(), node.self().equals(standing.leader()));
+                if (hasState) {
+                    all.put(replica.group(), configuration.lineage());
+                }
             }
         }
-        return leads.values().stream().findFirst().orElse(false) ? all : Collections.emptySortedMap();
+        return leads.values().stream().findFirst().orElse(false) ? all : null;
     }
 
     private synchronized boolean ended(@Nullable Boolean done, @Nullable Throwable failure) {
@@ -103,19 +133,24 @@ final class ClusterArchiver {
         return failure == null;
     }
 
-    /** Stores a last backup, whose time shows how far the archive reaches. Waits for up to a second. */
+    /**
+     * Stores a last backup, whose time shows how far the archive reaches. Waits for up to a second. Nodes with data
+     * directories store none, because their voters may have stopped already.
+     */
     void close() {
         CompletableFuture<Boolean> last;
         synchronized (this) {
             isStopping = true;
             timer.close();
             SortedMap<GroupId, UUID> present = histories;
-            if (present.isEmpty()) {
+            if (present == null || !node.options().isDisposable()) {
+                upload.cancel();
                 return;
             }
             last = running.thenCompose(ended -> archiver.run(store -> upload.run(store, present, true)))
                     .handle(this::ended);
         }
         environment.join(environment.timers().completeOnTimeout(last, false, STOP_MILLIS, TimeUnit.MILLISECONDS));
+        upload.cancel();
     }
 }
