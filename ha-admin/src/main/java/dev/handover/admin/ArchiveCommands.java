@@ -5,11 +5,14 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.ArchiveVerification;
+import dev.handover.archive.ArchivedState;
 import dev.handover.archive.Restore;
 import dev.handover.archive.RestoreHistory;
 import dev.handover.archive.RestorePlan;
 import dev.handover.archive.RestoreRefusedException;
 import dev.handover.archive.RestoreResult;
+import dev.handover.archive.internal.cluster.ClusterFolder;
+import dev.handover.archive.internal.database.DatabaseArchiveStore;
 import dev.handover.archive.internal.database.ReplacedStates;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.StoreDescription;
@@ -127,13 +130,42 @@ final class ArchiveCommands {
                     output.say("Group " + group + " is encrypted, and only checksums were compared. To decrypt it, add "
                             + Archives.KEYS + " with the key " + String.join(", ", report.missingKeys()) + ".");
                 }
-                reports.add(describe(group, report));
+                reports.add(new CommandResult().with("group", group).withAll(describe(report)));
+            }
+            if (!arguments.has("--group")
+                    && !(store instanceof ReplacedStates || store instanceof DatabaseArchiveStore)) {
+                ArchiveVerification.Report records =
+                        ClusterFolder.verify(ArchivedState.timeLimited(store), Archives.keys(arguments));
+                if (records.objects() > 0 || !records.problems().isEmpty()) {
+                    printVerified(reports, records);
+                    return isSound(records) ? code : ExitCode.PROBLEMS;
+                } else if (!reports.isEmpty()) {
+                    output.say("Warning: the archive has no copy of the records, such as pauses and the wanted version."
+                            + " An earlier release has written it, or its folder _cluster is lost. A rolling restart"
+                            + " with this release stores one.");
+                }
             }
             output.print("groups", reports);
             if (reports.isEmpty()) {
                 output.say("Nothing is archived there; check --store and --group.");
             }
             return reports.isEmpty() ? ExitCode.FAILED : code;
+        }
+    }
+
+    private void printVerified(List<CommandResult> groups, ArchiveVerification.Report records) {
+        if (output.isJson()) {
+            output.print(new CommandResult().with("groups", groups).with("records", describe(records)));
+        } else {
+            CommandResult last = new CommandResult().with("records", "_cluster").withAll(describe(records));
+            output.print(
+                    "groups", Stream.concat(groups.stream(), Stream.of(last)).toList());
+        }
+        if (!isSound(records)) {
+            output.say("A recovery may lack decisions of operators. A rolling restart stores the records again.");
+        } else if (records.undecrypted() == records.objects()) {
+            output.say("The records are encrypted, and only checksums were compared. To decrypt them, add "
+                    + Archives.KEYS + ".");
         }
     }
 
@@ -144,9 +176,8 @@ final class ArchiveCommands {
         return report.problems().isEmpty() && report.objects() > 0;
     }
 
-    private static CommandResult describe(GroupId group, ArchiveVerification.Report report) {
+    private static CommandResult describe(ArchiveVerification.Report report) {
         return new CommandResult()
-                .with("group", group)
                 .with("objects", report.objects())
                 .with("bytes", report.bytes())
                 .with("sound", isSound(report))
@@ -179,6 +210,11 @@ final class ArchiveCommands {
                     + plan.loss().index() + " of " + plan.loss().time() + " in history " + plan.lineage() + ": "
                     + plan.loss() + ".");
             plan.warnings().forEach(warning -> output.say("Warning: " + warning + "."));
+            if (plan.replaced().isEmpty()) {
+                output.say(
+                        "The store does not know this group. This command restores no pauses, wanted version or"
+                                + " skipped entries. If the store was lost, use 'ha-admin recover'. Otherwise check --cluster.");
+            }
             checkChoice(plan);
             plan.check(directory);
             RecoveryAdvice advice = new RecoveryAdvice(arguments, output);
